@@ -68,8 +68,6 @@
             </goals>
             <configuration>
               <groups>e2e</groups>
-              <!-- These tests mostly wait for agents, each in network namespaces of its own. -->
-              <forkCount>2</forkCount>
             </configuration>
           </execution>
         </executions>
