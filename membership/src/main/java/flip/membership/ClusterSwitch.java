@@ -40,7 +40,7 @@ final class ClusterSwitch {
         if (begun) {
             return;
         }
-        if (self.knownView().isFormed()) {
+        if (self.knownView().isFormed() && !foreignViews.isEmpty()) {
             if (self.rules().has(Rule.SUCCESSOR_IS_FOLLOWED) && foreignViews.hasSuccessor(now)) {
                 begin(
                         "an operator said that this server, or others of its cluster, were lost, and a"

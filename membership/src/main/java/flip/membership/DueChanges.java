@@ -1,6 +1,7 @@
 package flip.membership;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Exclusion;
@@ -80,9 +81,7 @@ final class DueChanges {
         }
         others(now, known, changes);
         changes.addAll(generations);
-        return changes.stream()
-                .limit(Message.Prepare.MOST_CHANGES)
-                .collect(ImmutableList.toImmutableList());
+        return ImmutableList.copyOf(Iterables.limit(changes, Message.Prepare.MOST_CHANGES));
     }
 
     /**
@@ -107,16 +106,17 @@ final class DueChanges {
     }
 
     private boolean isAboutToLeave(Moment now, ServerId id, ServerState serverState) {
-        return serverState.isUp(local.incarnationOf(id, serverState.identity()))
-                && local.wantsOf(id, serverState.identity()) == Header.Wants.OUT
+        return local.wantsOf(id, serverState.identity()) == Header.Wants.OUT
+                && serverState.isUp(local.incarnationOf(id, serverState.identity()))
                 && self.isReached(now, id);
     }
 
     private Optional<Change> of(Moment now, ServerId id, ServerState serverState) {
         boolean own = id.equals(self.id());
         boolean up = serverState.state() == ServerState.State.UP;
-        boolean wantsUp = local.wantsOf(id, serverState.identity()) == Header.Wants.UP;
-        Incarnation latest = local.incarnationOf(id, serverState.identity());
+        MemberIdentity member = self.members().identity(id, serverState.identity());
+        boolean wantsUp = (own ? local.wants() : member.wants()) == Header.Wants.UP;
+        Incarnation latest = own ? local.incarnation() : member.incarnation();
         boolean newer = serverState.isBefore(latest) && (!own || local.isLiving());
         if (newer && (up || wantsUp) && self.isReached(now, id, serverState.identity())) {
             // A server that has gone may have told each voter another number. All of them agree to
@@ -129,7 +129,7 @@ final class DueChanges {
         if (!up) {
             return admission(now, id, serverState);
         }
-        boolean silent = self.silenceLeft(now, id, serverState.identity()).isNegative();
+        boolean silent = self.members().silentSince(member).plus(self.pingTimeout()).isBefore(now);
         return newer || silent || self.proposedDowns().has(id, serverState.incarnation())
                 ? Optional.of(new Change.Down(id, serverState.incarnation()))
                 : Optional.empty();

@@ -35,6 +35,10 @@ final class ForeignViews {
         }
     }
 
+    boolean isEmpty() {
+        return received.isEmpty();
+    }
+
     /** Returns whether the sender knows a newer view of its cluster than this server. */
     boolean isNews(Header header) {
         boolean own = header.clusterId() == self.knownView().clusterId();

@@ -4,7 +4,6 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
-import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import java.util.Arrays;
 import java.util.Map;
@@ -103,8 +102,7 @@ final class LeaseHolder {
         int granted = 0;
         long[] ends = new long[until.size()];
         for (Map.Entry<ServerId, Moment> grant : until.entrySet()) {
-            ServerState by = view.serverStates().get(grant.getKey());
-            if (by != null && by.voter()) {
+            if (view.serverStates().ofVoters().containsKey(grant.getKey())) {
                 ends[granted++] = grant.getValue().nanos();
             }
         }

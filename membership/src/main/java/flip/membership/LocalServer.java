@@ -133,7 +133,7 @@ record LocalServer(
     }
 
     private boolean isReached(Moment now, MemberIdentity member) {
-        return now.since(member.reachedAt()).compareTo(pingTimeout()) <= 0;
+        return !member.reachedAt().plus(pingTimeout()).isBefore(now);
     }
 
     /** Time until an identity may be suspected, if it stays silent; negative when it may be now. */

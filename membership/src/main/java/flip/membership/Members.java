@@ -85,6 +85,10 @@ final class Members {
      * depends on it.
      */
     Moment silentSince(ServerId id, long identity) {
-        return Moment.later(identity(id, identity).activeReachedAt(), restartedAt);
+        return silentSince(identity(id, identity));
+    }
+
+    Moment silentSince(MemberIdentity identity) {
+        return Moment.later(identity.activeReachedAt(), restartedAt);
     }
 }

@@ -347,9 +347,10 @@ public final class Membership {
     }
 
     private Moment nextWake(Moment now) {
-        Moment wake = Moment.earlier(prober.wakeAt(now), proposer.wakeAt());
+        Moment wake = Moment.earlier(prober.wakeAt(), proposer.wakeAt());
         wake = Moment.earlier(wake, local.wakeAt(now));
-        return leaseUntil().isAfter(now) ? Moment.earlier(wake, leaseUntil()) : wake;
+        Moment lease = leaseUntil();
+        return lease.isAfter(now) ? Moment.earlier(wake, lease) : wake;
     }
 
     /** Moment at which {@link #tick} is due. */

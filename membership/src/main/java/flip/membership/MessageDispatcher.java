@@ -225,7 +225,7 @@ final class MessageDispatcher {
             if (member.extraPing().tryPass(now, pause)) {
                 prober.ping(now, member, effects);
             } else {
-                member.probe().started(now, pause);
+                prober.pingAfter(now, member, pause);
             }
         }
     }
@@ -236,10 +236,10 @@ final class MessageDispatcher {
         if (self.knownView().isUp(self.id(), local.incarnation())) {
             self.knownView()
                     .serverStates()
+                    .ofVoters()
                     .forEach(
                             (id, serverState) -> {
-                                if (serverState.voter()
-                                        && !local.leaseHolder().isGranted(now, id)
+                                if (!local.leaseHolder().isGranted(now, id)
                                         && (serverState.state() == ServerState.State.UP
                                                 || self.isReached(now, id))) {
                                     self.members().find(id).ifPresent(found::add);

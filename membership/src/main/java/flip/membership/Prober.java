@@ -8,12 +8,13 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
+import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -29,8 +30,16 @@ final class Prober {
 
     private final LocalServer self;
     private final MessageBuilder messageBuilder;
+
+    /** Members whose answer may be missing. Each event looks at these, and not at all members. */
+    private final TreeMap<ServerId, Member> probed = new TreeMap<>();
+
     private Moment nextPeriodAt;
     private int relayed;
+
+    // Worked out once for each view.
+    private final List<Watched> watched = new ArrayList<>();
+    private View watchedIn = View.NONE;
 
     /** Place of the last one that was pinged, among the members that are pinged in turn. */
     private int turn;
@@ -79,7 +88,13 @@ final class Prober {
     /** Pings a member now, and a member that is up again until it answers. */
     void ping(Moment now, Member member, Effects effects) {
         effects.send(member.id(), new Message.Ping());
-        member.probe().started(now, member.roundTripTime().probeTimeout(self.pingTimeout()));
+        pingAfter(now, member, member.roundTripTime().probeTimeout(self.pingTimeout()));
+    }
+
+    /** Pings a member after the pause, unless it answers before. */
+    void pingAfter(Moment now, Member member, Duration pause) {
+        member.probe().started(now, pause);
+        probed.put(member.id(), member);
     }
 
     /**
@@ -135,7 +150,7 @@ final class Prober {
      * stay slow (a metastable failure, Bronson et al., HotOS 2021).
      */
     void repeat(Moment now, Effects effects) {
-        for (Member member : self.members().all()) {
+        for (Member member : probed.values()) {
             Probe probe = member.probe();
             if (now.isBefore(probe.againAt())) {
                 continue;
@@ -184,58 +199,58 @@ final class Prober {
      * that are not pinged in every period are left to the voters.
      */
     void suspect(Moment now, Effects effects) {
-        watched()
-                .forEach(
-                        (member, identity) -> {
-                            boolean silent =
-                                    self.silenceLeft(now, member.id(), identity).isNegative();
-                            if (silent && !member.isSuspected()) {
-                                Moment since = self.members().silentSince(member.id(), identity);
-                                effects.note(new Notice.Suspected(member.id(), now.since(since)));
-                            } else if (!silent && member.isSuspected()) {
-                                effects.tell(member.id() + " answers again: no longer suspected");
-                            }
-                            member.setSuspected(silent);
-                        });
+        for (Watched each : watched()) {
+            Member member = each.member();
+            Duration silence = now.since(silentSince(each));
+            boolean silent = silence.compareTo(self.pingTimeout()) > 0;
+            if (silent && !member.isSuspected()) {
+                effects.note(new Notice.Suspected(member.id(), silence));
+            } else if (!silent && member.isSuspected()) {
+                effects.tell(member.id() + " answers again: no longer suspected");
+            }
+            member.setSuspected(silent);
+        }
     }
 
     /**
      * Moment at which a period begins, a ping must be repeated, or a member has been silent for too
      * long.
      */
-    Moment wakeAt(Moment now) {
+    Moment wakeAt() {
         Moment wake = nextPeriodAt;
-        for (Member member : self.members().all()) {
+        probed.values().removeIf(member -> !member.probe().isOut());
+        for (Member member : probed.values()) {
             wake = Moment.earlier(wake, member.probe().againAt());
         }
-        for (Map.Entry<Member, Long> entry : watched().entrySet()) {
-            if (!entry.getKey().isSuspected()) {
-                ServerId id = entry.getKey().id();
-                Moment silentAt = now.plus(self.silenceLeft(now, id, entry.getValue()));
-                wake = Moment.earlier(wake, silentAt.plus(Duration.ofNanos(1)));
+        Moment since = Moment.FOREVER;
+        for (Watched each : watched()) {
+            if (!each.member().isSuspected()) {
+                since = Moment.earlier(since, silentSince(each));
             }
         }
-        return wake;
+        return Moment.earlier(wake, since.plus(self.pingTimeout().plusNanos(1)));
     }
 
-    /** Members that are up, and pinged in every period, with their identities in the view. */
-    private Map<Member, Long> watched() {
-        Map<Member, Long> watched = new LinkedHashMap<>();
-        boolean voter = self.isVoter();
-        self.knownView()
-                .serverStates()
-                .forEach(
-                        (id, serverState) -> {
-                            if (serverState.state() == ServerState.State.UP
-                                    && (voter || serverState.voter())) {
-                                self.members()
-                                        .find(id)
-                                        .ifPresent(
-                                                member ->
-                                                        watched.put(
-                                                                member, serverState.identity()));
-                            }
-                        });
+    private Moment silentSince(Watched each) {
+        return self.members().silentSince(each.member().identity(each.identity()));
+    }
+
+    /** Member that is up, and pinged in every period, with its identity in the view. */
+    private record Watched(Member member, long identity) {}
+
+    private List<Watched> watched() {
+        View known = self.knownView();
+        if (!known.equals(watchedIn)) {
+            watched.clear();
+            ServerStates all = known.serverStates();
+            for (ServerId id : (self.isVoter() ? all : all.ofVoters()).keySet()) {
+                if (known.isUp(id)) {
+                    long identity = known.stateOf(id).orElseThrow().identity();
+                    self.members().find(id).ifPresent(it -> watched.add(new Watched(it, identity)));
+                }
+            }
+        }
+        watchedIn = known;
         return watched;
     }
 

@@ -15,6 +15,7 @@ import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ final class ViewBuilder {
                 configuration.configVersion(),
                 Comparators.max(recovery.longestBinding(), configuration.timing().longestBinding()),
                 configuration.quorumOf(voters),
-                serverStates.build(),
+                new ServerStates(serverStates.build()),
                 ImmutableSortedSet.of(),
                 recoveryHistory);
     }
@@ -211,7 +212,7 @@ final class ViewBuilder {
                 configVersion,
                 longestBinding,
                 quorum,
-                ImmutableSortedMap.copyOf(serverStates),
+                new ServerStates(serverStates),
                 kept(),
                 recoveryHistory);
     }

@@ -11,6 +11,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,9 +102,13 @@ class VoterKeysTest {
                         new ConfigVersion(1, 1),
                         Duration.ofSeconds(2),
                         1,
-                        ImmutableSortedMap.of(
-                                new ServerId("a"),
-                                new ServerState(new Incarnation(1, 1), ServerState.State.UP, true)),
+                        new ServerStates(
+                                ImmutableSortedMap.of(
+                                        new ServerId("a"),
+                                        new ServerState(
+                                                new Incarnation(1, 1),
+                                                ServerState.State.UP,
+                                                true))),
                         View.NONE.exclusions(),
                         new RecoveryHistory(
                                 ImmutableList.of(1L),

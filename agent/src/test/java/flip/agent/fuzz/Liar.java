@@ -17,6 +17,7 @@ import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
@@ -253,7 +254,7 @@ final class Liar {
                 near(known.configVersion()),
                 choices.once(3) ? length() : known.longestBinding(),
                 choices.once(3) ? choices.below(9) : known.quorum(),
-                ImmutableSortedMap.copyOf(serverStates),
+                new ServerStates(ImmutableSortedMap.copyOf(serverStates)),
                 ImmutableSortedSet.copyOf(new TreeSet<>(list(4, this::exclusion))),
                 choices.once(4)
                         ? new RecoveryHistory(

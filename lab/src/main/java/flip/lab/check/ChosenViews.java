@@ -2,7 +2,6 @@ package flip.lab.check;
 
 import static java.util.Comparator.comparingLong;
 
-import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.PersistentState;
@@ -94,7 +93,7 @@ public final class ChosenViews {
         }
         Optional<View> before =
                 Optional.ofNullable(byEpoch.get(new Term(view.clusterId(), view.epoch() - 1)));
-        ended.chosen(view, before.map(View::serverStates).orElse(ImmutableSortedMap.of()));
+        ended.chosen(view, before.orElse(View.NONE).serverStates());
         return new Choice(round, view, before, same == null);
     }
 

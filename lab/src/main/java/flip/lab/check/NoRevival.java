@@ -1,6 +1,5 @@
 package flip.lab.check;
 
-import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 
@@ -23,6 +22,6 @@ final class NoRevival implements Invariant {
                                 throw new Violation("I11", server + " lives again: " + serverState);
                             }
                         });
-        ended.chosen(view, choice.before().map(View::serverStates).orElse(ImmutableSortedMap.of()));
+        ended.chosen(view, choice.before().orElse(View.NONE).serverStates());
     }
 }

@@ -3,9 +3,9 @@ package flip.membership.protocol;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
@@ -31,7 +31,7 @@ public record View(
         ConfigVersion configVersion,
         Duration longestBinding,
         int quorum,
-        ImmutableSortedMap<ServerId, ServerState> serverStates,
+        ServerStates serverStates,
         ImmutableSortedSet<Exclusion> exclusions,
         RecoveryHistory recoveryHistory) {
     /**
@@ -63,7 +63,7 @@ public record View(
             ConfigVersion configVersion,
             Duration longestBinding,
             int quorum,
-            ImmutableSortedMap<ServerId, ServerState> serverStates,
+            Map<ServerId, ServerState> serverStates,
             ImmutableSortedSet<Exclusion> exclusions) {
         this(
                 clusterId,
@@ -72,7 +72,7 @@ public record View(
                 configVersion,
                 longestBinding,
                 quorum,
-                serverStates,
+                new ServerStates(serverStates),
                 exclusions,
                 RecoveryHistory.NONE);
     }
@@ -122,17 +122,15 @@ public record View(
 
     /** Voters of this generation, sorted by id. */
     public ImmutableSortedSet<ServerId> voters() {
-        return ImmutableSortedSet.copyOf(
-                Maps.filterValues(serverStates, ServerState::voter).keySet());
+        return ImmutableSortedSet.copyOf(serverStates.ofVoters().keySet());
     }
 
     /** Returns whether a quorum of the voters, each with its identity, passes the test. */
     public boolean isQuorum(BiPredicate<ServerId, Long> test) {
-        long passed =
-                serverStates.entrySet().stream()
-                        .filter(entry -> entry.getValue().voter())
-                        .filter(entry -> test.test(entry.getKey(), entry.getValue().identity()))
-                        .count();
+        int passed = 0;
+        for (Map.Entry<ServerId, ServerState> voter : serverStates.ofVoters().entrySet()) {
+            passed += test.test(voter.getKey(), voter.getValue().identity()) ? 1 : 0;
+        }
         return isFormed() && passed >= quorum;
     }
 
@@ -196,12 +194,8 @@ public record View(
         return otherClusterId != 0 && recoveryHistory.formerClusterIds().contains(otherClusterId);
     }
 
-    /** Number of voters, N. Every message needs it, so no set is built. */
+    /** Number of voters, N. */
     public int countVoters() {
-        int count = 0;
-        for (ServerState serverState : serverStates.values()) {
-            count += serverState.voter() ? 1 : 0;
-        }
-        return count;
+        return serverStates.ofVoters().size();
     }
 }

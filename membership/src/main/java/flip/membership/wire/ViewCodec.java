@@ -9,6 +9,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.Map;
@@ -111,7 +112,7 @@ public final class ViewCodec {
                 configVersion,
                 longestBinding,
                 quorum,
-                recovered ? readServerStates(in) : serverStates,
+                new ServerStates(recovered ? readServerStates(in) : serverStates),
                 ImmutableSortedSet.copyOf(EXCLUSIONS.readSorted(in, Function.identity())),
                 recoveryHistory);
     }

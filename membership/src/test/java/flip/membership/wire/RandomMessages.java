@@ -19,6 +19,7 @@ import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
@@ -161,7 +162,7 @@ final class RandomMessages {
                 new ConfigVersion(number(), random.nextLong()),
                 duration(),
                 random.nextInt(voters / 2 + 1, voters + 1),
-                serverStates.buildOrThrow(),
+                new ServerStates(serverStates.buildOrThrow()),
                 ImmutableSortedSet.copyOf(list(4, this::exclusion)),
                 recoveryHistory());
     }

@@ -20,6 +20,7 @@ import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
@@ -108,11 +109,18 @@ public final class Samples {
                 new ConfigVersion(0, 0x7fffffffffffffffL),
                 Duration.ofMillis(1875),
                 1,
-                ImmutableSortedMap.of(
-                        FLIP, new ServerState(new Incarnation(11, 0), ServerState.State.OUT, true),
-                        FLIP1,
-                                new ServerState(
-                                        new Incarnation(0, 0), ServerState.State.OUT, false)),
+                new ServerStates(
+                        ImmutableSortedMap.of(
+                                FLIP,
+                                        new ServerState(
+                                                new Incarnation(11, 0),
+                                                ServerState.State.OUT,
+                                                true),
+                                FLIP1,
+                                        new ServerState(
+                                                new Incarnation(0, 0),
+                                                ServerState.State.OUT,
+                                                false))),
                 ImmutableSortedSet.of(),
                 new RecoveryHistory(
                         ImmutableList.of(0x1122334455667788L), ImmutableSortedSet.of(FLIP1)));
