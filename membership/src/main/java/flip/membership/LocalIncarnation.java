@@ -33,6 +33,12 @@ final class LocalIncarnation {
     private Moment departBy = Moment.FOREVER;
 
     /**
+     * Moment by which the voters have heard the exclusions of this incarnation. If it came up
+     * before, others would release data that it cannot hold.
+     */
+    private Moment exclusionsKnownAt = Moment.NEVER;
+
+    /**
      * Number that is kept for the end of this run: the last will names it, and a server that leaves
      * speaks with it. So neither needs a disk that works.
      */
@@ -98,17 +104,13 @@ final class LocalIncarnation {
         return phase == Phase.LIVING;
     }
 
-    boolean isLeaving() {
-        return leaving;
-    }
-
     /** Returns whether this server has run for long enough to be given data. */
     boolean isMature(Moment now) {
         return !now.isBefore(matureAt());
     }
 
     private Moment matureAt() {
-        return startedAt.plus(self.timing().mature());
+        return Moment.later(startedAt.plus(self.timing().mature()), exclusionsKnownAt);
     }
 
     /**
@@ -257,7 +259,7 @@ final class LocalIncarnation {
      * Starts the next incarnation if nothing is held and its number is durable. Returns whether it
      * started. The number for its end is reserved at once.
      */
-    boolean tryStart(long installedEpoch) {
+    boolean tryStart(Moment now, long installedEpoch) {
         long next = self.stateTracker().current().incarnation();
         if (phase != Phase.RISING || self.stateTracker().durable().incarnation() != next) {
             return false;
@@ -266,6 +268,10 @@ final class LocalIncarnation {
         number = next;
         leaseHolder.begin();
         settled = installedEpoch;
+        if (!self.exclusionRequests().of(self.id()).isEmpty()) {
+            mature = false;
+            exclusionsKnownAt = now.plus(self.pingTimeout());
+        }
         if (!leaving) {
             reserve();
             finalNumber = self.stateTracker().current().incarnation();

@@ -178,7 +178,7 @@ public final class Membership {
     }
 
     private void startIncarnation(Moment now, Effects effects) {
-        if (local.tryStart(installed.epoch())) {
+        if (local.tryStart(now, installed.epoch())) {
             rememberExclusions(self.exclusionRequests().of(self.id()));
             effects.note(
                     new Notice.IncarnationStarted(local.incarnation().number(), local.wants()));
