@@ -1,6 +1,9 @@
 package flip.agent;
 
 import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -20,15 +23,25 @@ final class AgentClock {
      */
     private static final int MOST_READINGS = 5;
 
+    /** Shortest suspension that the uptime can show, because it has only two decimals. */
+    private static final long LEAST_SLEPT_NANOS = 20_000_000;
+
     private final LongSupplier nanoTime;
     private final LongSupplier wallNanos;
+    private final Path uptime;
+
+    /** Lead of the uptime at its last reading: the time of all suspensions until then. */
+    private long sleptNanos;
 
     // Both clocks at the last check.
     private long monotonicAt;
     private long wallAt;
 
     AgentClock() {
-        this(System::nanoTime, () -> System.currentTimeMillis() * 1_000_000);
+        this(
+                System::nanoTime,
+                () -> System.currentTimeMillis() * 1_000_000,
+                Path.of("/proc/uptime"));
     }
 
     /**
@@ -36,10 +49,13 @@ final class AgentClock {
      *
      * @param nanoTime a monotonic clock that may stand still while the host is suspended
      * @param wallNanos the time of day
+     * @param uptime file with the seconds since the boot, suspensions included
      */
-    AgentClock(LongSupplier nanoTime, LongSupplier wallNanos) {
+    AgentClock(LongSupplier nanoTime, LongSupplier wallNanos, Path uptime) {
+        this.uptime = uptime;
         this.nanoTime = nanoTime;
         this.wallNanos = wallNanos;
+        wasSuspended();
         monotonicAt = nanoTime.getAsLong();
         wallAt = wallNanos.getAsLong();
     }
@@ -50,8 +66,8 @@ final class AgentClock {
     }
 
     /**
-     * Tells whether the wall clock has run ahead by more than the limit since the last check.
-     * Called before each use of a lease.
+     * Tells whether the wall clock has run ahead since the last check: by more than the limit, or
+     * because the host was suspended. Called before each use of a lease.
      */
     boolean wallRanAhead(Duration limit) {
         for (int reading = 0; reading < MOST_READINGS; reading++) {
@@ -62,10 +78,23 @@ final class AgentClock {
                 long ahead = wall - wallAt - (after - monotonicAt);
                 wallAt = wall;
                 monotonicAt = before;
-                return ahead > limit.toNanos();
+                return (ahead > LEAST_SLEPT_NANOS && wasSuspended()) || ahead > limit.toNanos();
             }
         }
         return false; // The next check compares from the same point.
+    }
+
+    /** Tells whether the host was suspended since the last call. */
+    private boolean wasSuspended() {
+        try {
+            long before = nanoTime.getAsLong();
+            long up = (long) (Double.parseDouble(Files.readString(uptime).split(" ", 2)[0]) * 1e9);
+            long slept = up - before - sleptNanos;
+            sleptNanos = up - nanoTime.getAsLong();
+            return slept > LEAST_SLEPT_NANOS;
+        } catch (IOException | NumberFormatException e) {
+            return false; // Only the limit counts then, as in a paused virtual machine.
+        }
     }
 
     /**

@@ -3,9 +3,13 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The agent's clock, with other clocks that stand still and jump. */
 class AgentClockTest {
@@ -13,7 +17,7 @@ class AgentClockTest {
 
     private long nano = 1_000_000_000L;
     private long wall = 500_000_000_000L;
-    private final AgentClock clock = new AgentClock(() -> nano, () -> wall);
+    private final AgentClock clock = new AgentClock(() -> nano, () -> wall, Path.of("/dev/null"));
 
     private void pass(Duration length) {
         nano += length.toNanos();
@@ -58,7 +62,7 @@ class AgentClockTest {
     @Test
     void anInterruptedProcessComparesAgainFromTheSamePoint() {
         long[] step = {2_000_000};
-        AgentClock busy = new AgentClock(() -> nano += step[0], () -> wall);
+        AgentClock busy = new AgentClock(() -> nano += step[0], () -> wall, Path.of("/dev/null"));
         wall += 90_000_000;
 
         assertThat(busy.wallRanAhead(LIMIT)).isFalse();
@@ -118,5 +122,21 @@ class AgentClockTest {
         assertThat(real.now()).isGreaterThanOrEqualTo(first);
         assertThat(real.left(real.now().plus(Duration.ofHours(1))).get())
                 .isBetween(Duration.ofMinutes(59), Duration.ofHours(1));
+    }
+
+    @Test
+    void aShortJumpCountsOnlyIfTheHostWasSuspended(@TempDir Path folder) throws IOException {
+        Path uptime = Files.writeString(folder.resolve("uptime"), "70.00 1.00");
+        AgentClock host = new AgentClock(() -> nano, () -> wall, uptime);
+
+        wall += 50_000_000;
+        assertThat(host.wallRanAhead(LIMIT)).as("the clock was set").isFalse();
+
+        wall += 50_000_000;
+        Files.writeString(uptime, "70.05 1.00");
+        assertThat(host.wallRanAhead(LIMIT)).as("the host was suspended").isTrue();
+
+        wall += 50_000_000;
+        assertThat(host.wallRanAhead(LIMIT)).as("the clock was set again").isFalse();
     }
 }

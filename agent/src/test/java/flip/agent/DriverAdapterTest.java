@@ -54,7 +54,7 @@ class DriverAdapterTest {
         return new DriverAdapter(
                 fake.drivers,
                 settings(policy, self),
-                new AgentClock(() -> nanos, () -> nanos),
+                new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")),
                 () -> lease);
     }
 

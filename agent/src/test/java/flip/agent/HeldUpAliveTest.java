@@ -45,7 +45,7 @@ class HeldUpAliveTest {
 
         one.live(
                 one.holding(),
-                new AgentClock(System::nanoTime, this::wallNanos),
+                new AgentClock(System::nanoTime, this::wallNanos, Path.of("/dev/null")),
                 new ScriptFolders(List.of(folder), this::isTrusted),
                 running -> {
                     try {

@@ -49,7 +49,10 @@ class WatchAdapterTest {
 
     private WatchAdapter watching(Settings settings) {
         return new WatchAdapter(
-                fake.watch, settings, new AgentClock(() -> nanos, () -> nanos), () -> lease);
+                fake.watch,
+                settings,
+                new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")),
+                () -> lease);
     }
 
     private Catalog catalog(String type, String place) {

@@ -335,9 +335,10 @@ final class Chaos {
         Long last = suspendedAt.put(host.id(), simulation.nowNanos());
         boolean fresh = last == null || simulation.nowNanos() - last > 2 * spanNanos();
         Sleep kind = random.nextBoolean() ? Sleep.SUSPENDED : Sleep.PAUSED;
-        boolean brief = random.nextBoolean() && fresh;
-        long length = brief ? 1 + random.nextLong(guard / 4) : guard / 2 + 1 + spans(0, 4);
-        host.sleep(kind, !brief);
+        boolean brief = random.nextBoolean() && (kind == Sleep.SUSPENDED || fresh);
+        long most = kind == Sleep.SUSPENDED ? guard / 2 : guard / 4;
+        long length = brief ? 1 + random.nextLong(most) : guard / 2 + 1 + spans(0, 4);
+        host.sleep(kind, length > guard / 4);
         later(length, host::resume);
     }
 

@@ -16,6 +16,9 @@ final class ProcessClock {
     /** Lead of the time of day since the last look at it. */
     private long aheadNanos;
 
+    /** Whether the host was suspended since then. */
+    private boolean suspended;
+
     ProcessClock(Simulation simulation, Clock machine) {
         this.simulation = simulation;
         this.machine = machine;
@@ -23,6 +26,7 @@ final class ProcessClock {
 
     /** Another process begins. */
     void begin() {
+        suspended = false;
         aheadNanos = 0;
     }
 
@@ -45,6 +49,7 @@ final class ProcessClock {
         aheadNanos += nanos;
         if (kind == Sleep.SUSPENDED) {
             missingNanos += nanos;
+            suspended = true;
         }
     }
 
@@ -53,9 +58,13 @@ final class ProcessClock {
         return aheadNanos > 0;
     }
 
-    /** Looks at the time of day. Returns whether it ran ahead by more than the limit. */
+    /**
+     * Looks at the time of day. Returns whether it ran ahead by more than the limit, or by a
+     * suspension.
+     */
     boolean jumpsBy(long limitNanos) {
-        boolean jumps = aheadNanos > limitNanos;
+        boolean jumps = suspended || aheadNanos > limitNanos;
+        suspended = false;
         aheadNanos = 0;
         return jumps;
     }

@@ -105,7 +105,7 @@ class SharedSegmentTest {
                         () -> {
                             for (int i = 0; i < 10; i++) { // A tick may come first.
                                 stage.host("a").sleep(Sleep.SUSPENDED, true);
-                                stage.run(150);
+                                stage.run(50);
                                 stage.host("a").resume();
                                 stage.cluster().segment().forge(a, THING);
                                 stage.run(5_000);

@@ -67,6 +67,28 @@ class SleepTest {
         assertThat(violation).isEmpty();
     }
 
+    /** I3: each suspension is below g / 2, but together they are longer than g. */
+    @Test
+    void shortSuspensionsDoNotStretchALease() {
+        SimStage stage = SimStage.with(SimStage.layout(3, 3, TIMING, DATA), Rules.ALL);
+        stage.cluster().segment().share(false);
+
+        Optional<Violation> violation =
+                stage.violatedBy(
+                        () -> {
+                            stage.part("a", "bc", true);
+                            for (int times = 0; times < 10; times++) {
+                                stage.host("a").sleep(Sleep.SUSPENDED, false);
+                                stage.run(100);
+                                stage.host("a").resume();
+                                stage.run(50);
+                            }
+                            stage.run(5_000);
+                        });
+
+        assertThat(violation).isEmpty();
+    }
+
     /** Seed 9000805: the clock of the host got another rate during the pause. */
     @Test
     void aPauseIsAsLongAsItWasAlsoWhenTheClockDriftsMeanwhile() {
