@@ -48,8 +48,8 @@ final class PauseDetector {
         if (reachesQuorum && !before) {
             Duration alone = Comparators.min(now.since(aloneSince), self.pingTimeout());
             self.members().restartSilence(now.plus(alone));
-        } else if (!reachesQuorum && before) {
-            aloneSince = now;
+        } else if ((!reachesQuorum && before) || !self.knownView().isFormed()) {
+            aloneSince = now; // The wait for a first view is no partition.
         }
     }
 }

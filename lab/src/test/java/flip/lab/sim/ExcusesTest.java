@@ -200,7 +200,6 @@ class ExcusesTest {
         assertThat(
                         stage.violatedBy(
                                 () -> {
-                                    stage.run(10_000); // Until then, voters accuse nobody.
                                     stage.part("a", "bc", true);
                                     owner.deliver(new Event.ClockJumped());
                                     stage.run(6_500); // Its downs fail by 0.1, 1.2 and 3.3 s.
