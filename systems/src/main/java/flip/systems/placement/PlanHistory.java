@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -38,7 +39,15 @@ public final class PlanHistory {
             first = plan.epoch();
         }
         latest = plan.epoch();
-        owners.keySet().removeIf(name -> plan.find(name).isEmpty());
+        List<DatumName> removed =
+                owners.keySet().stream().filter(name -> plan.find(name).isEmpty()).toList();
+        for (DatumName name : removed) {
+            owners.remove(name);
+            if (!plan.groupsWith(name.datum()).isEmpty()) {
+                // Another system has the same id, and must wait for this release, too.
+                first = latest;
+            }
+        }
         for (PlacedGroup placed : plan.groups().values()) {
             for (ConfiguredDatum datum : placed.configuredData()) {
                 add(datum.name(), placed.owners());

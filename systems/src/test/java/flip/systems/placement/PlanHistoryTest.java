@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.Server;
 import flip.membership.protocol.View;
+import flip.systems.Given;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -114,6 +116,17 @@ class PlanHistoryTest {
         plan(carrying(0, 0), 1, "c");
         assertThat(neverGave("b", "1", 1)).isTrue();
         assertThat(neverGave("c", "1", 1)).isFalse();
+    }
+
+    @Test
+    void aDatumWaitsForTheOwnerOfItsIdInASystemThatWasRemoved() {
+        SystemSpec old = Given.named(spec(List.of("b"), "1"), "old");
+        plan(catalog(SERVERS, spec(List.of("c"), "1"), old), 1, "a", "b", "c");
+
+        plan(catalog(SERVERS, spec(List.of("a"), "1")), 2, "a", "b", "c");
+
+        assertThat(neverGave("b", "1", 1)).isFalse();
+        assertThat(neverGave("b", "1", 2)).isTrue();
     }
 
     /**
