@@ -13,6 +13,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class Acquirer {
     private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
 
     /** Missing groups that wait only for a free run. */
-    private final Map<DataGroupName, PlacedGroup> ready = new TreeMap<>();
+    private final TreeMap<DataGroupName, PlacedGroup> ready = new TreeMap<>();
 
     Acquirer(
             ServerId self,
@@ -115,12 +116,22 @@ final class Acquirer {
                 ready.put(placed.name(), placed);
             }
         }
-        for (PlacedGroup placed : List.copyOf(ready.values())) {
-            if (runs.isRoomFor(Verb.ALIVE, placed.spec())
-                    && holdings.isRoomFor(placed.configurationText())) {
-                ready.remove(placed.name());
-                start(placed, terms);
+        // All systems, because any of them may have made room for another configuration.
+        desiredState.plan().systemNames().forEach(system -> startReady(system, terms));
+    }
+
+    /** Starts the ready groups of a system, in order, as long as runs are free. */
+    private void startReady(String system, Terms terms) {
+        Iterator<PlacedGroup> groups =
+                ready.tailMap(new DataGroupName(system, "")).values().iterator();
+        while (groups.hasNext()) {
+            PlacedGroup placed = groups.next();
+            if (!runs.isRoomFor(Verb.ALIVE, placed.spec())
+                    || !holdings.isRoomFor(placed.configurationText())) {
+                return;
             }
+            groups.remove();
+            start(placed, terms);
         }
     }
 

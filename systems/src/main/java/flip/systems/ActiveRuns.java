@@ -32,8 +32,10 @@ final class ActiveRuns {
     private final DesiredState desiredState;
     private final Map<Long, Run> runs = new TreeMap<>();
 
-    /** Verb and system of each run. */
-    private final Multiset<List<Object>> active = LinkedHashMultiset.create();
+    /** Runs of one kind share the limit {@code parallel}. */
+    private record Kind(Verb verb, String system) {}
+
+    private final Multiset<Kind> active = LinkedHashMultiset.create();
 
     /** Next id. Ids begin at the moment of the node's start, so a later node never repeats one. */
     private long next;
@@ -49,7 +51,7 @@ final class ActiveRuns {
      * because one that hangs must not keep another datum up.
      */
     boolean isRoomFor(Verb verb, SystemSpec spec) {
-        return active.count(List.of(verb, spec.name())) < spec.parallel();
+        return active.count(new Kind(verb, spec.name())) < spec.parallel();
     }
 
     /**
@@ -78,7 +80,7 @@ final class ActiveRuns {
                                 ? Comparators.min(answerLimit(), configuredDatum.spec().timeout())
                                 : configuredDatum.spec().timeout());
         runs.put(run.id(), run);
-        active.add(List.of(verb, run.system()));
+        active.add(new Kind(verb, run.system()));
         actions.add(new Action.Start(run));
         return run.id();
     }
@@ -143,7 +145,7 @@ final class ActiveRuns {
         if (run == null) {
             throw new AssertionError("script run " + id + " ended, which was not on: " + runs);
         }
-        active.remove(List.of(run.verb(), run.system()));
+        active.remove(new Kind(run.verb(), run.system()));
         return run;
     }
 

@@ -8,7 +8,6 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Membership facts that the reconciler needs, at one moment.
@@ -41,14 +40,18 @@ record MembershipSnapshot(
     }
 
     /** All that decides whether this server may hold data. */
-    ImmutableList<Object> rights(Moment now) {
-        return ImmutableList.of(isLeased(now), proposedDown, incarnation, knownEpoch);
+    record Rights(boolean leased, boolean proposedDown, Incarnation incarnation, long knownEpoch) {}
+
+    Rights rights(Moment now) {
+        return new Rights(isLeased(now), proposedDown, incarnation, knownEpoch);
     }
 
-    /** What the members last said about their releases: incarnations, and settled epochs. */
-    ImmutableList<Object> releases() {
+    /** Latest statement of a member about its releases. */
+    record Release(Incarnation incarnation, long settled) {}
+
+    ImmutableList<Release> releases() {
         return members.get().values().stream()
-                .flatMap(member -> Stream.of(member.incarnation(), member.settled()))
+                .map(member -> new Release(member.incarnation(), member.settled()))
                 .collect(ImmutableList.toImmutableList());
     }
 

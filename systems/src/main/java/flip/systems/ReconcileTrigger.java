@@ -2,7 +2,10 @@ package flip.systems;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.systems.MembershipSnapshot.Release;
+import flip.systems.MembershipSnapshot.Rights;
 import flip.systems.catalog.DatumName;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -26,9 +29,8 @@ final class ReconcileTrigger {
     private Moment shortLease = Moment.FOREVER;
 
     // Membership at the last reconciliation.
-    private boolean leased;
-    private ImmutableList<Object> rights = ImmutableList.of();
-    private ImmutableList<Object> releases = ImmutableList.of();
+    private Rights rights = new Rights(false, false, new Incarnation(0, 0), 0);
+    private ImmutableList<Release> releases = ImmutableList.of();
 
     ReconcileTrigger(Moment now) {
         wakeAt = now;
@@ -63,7 +65,7 @@ final class ReconcileTrigger {
 
     /** Returns whether there was a lease at the last reconciliation. */
     boolean wasLeased() {
-        return leased;
+        return rights.leased();
     }
 
     /** Notes the beginning of a reconciliation, and returns the data of ended runs. */
@@ -91,7 +93,6 @@ final class ReconcileTrigger {
         wakeAt = due;
         shortLease = unleasedUntil;
         releases = isDone ? ImmutableList.of() : snapshot.releases();
-        leased = snapshot.isLeased(now);
         rights = snapshot.rights(now);
     }
 

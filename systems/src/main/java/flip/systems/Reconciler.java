@@ -272,10 +272,11 @@ final class Reconciler {
         if (all) {
             acquirer.start(now, snapshot, isLiving(snapshot));
             actions.add(new Action.Await(pendingGroups.awaited()));
+            holdings.all().forEach(holding -> forgetOldFailure(now, holding));
         } else {
             acquirer.startNext(now, snapshot, isLiving(snapshot), ended);
+            ended.forEach(name -> holdings.find(name).ifPresent(it -> forgetOldFailure(now, it)));
         }
-        holdings.all().forEach(holding -> forgetOldFailure(now, holding));
     }
 
     private boolean isLiving(MembershipSnapshot snapshot) {

@@ -140,6 +140,10 @@ public final class Plan {
         return byDatum.get(datum);
     }
 
+    public ImmutableSet<String> systemNames() {
+        return systems.keySet();
+    }
+
     /** Groups of this server, by system name, then group name. */
     public ImmutableList<PlacedGroup> ours() {
         return ours;
