@@ -13,7 +13,7 @@ public sealed interface Vote {
     /** The voter does not agree, and time alone will not change that. */
     record Opposed(Reason reason) implements Vote {}
 
-    /** Reason of a voter that does not agree. */
+    /** Reason of a voter that does not agree. Its place in this list is its number on the wire. */
     enum Reason {
         /** The voter had a round trip with the server within L. */
         REACHED,

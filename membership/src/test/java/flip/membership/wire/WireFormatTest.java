@@ -163,6 +163,19 @@ class WireFormatTest {
 
     @Test
     void everyReasonHasItsNumber() throws WireException {
+        assertThat(Vote.Reason.values())
+                .extracting(Vote.Reason::name)
+                .startsWith(
+                        "REACHED",
+                        "GRANTED",
+                        "STARTED",
+                        "NOT_REACHED",
+                        "NOT_FITTING",
+                        "SELF",
+                        "CONFIGURATION",
+                        "FORMING",
+                        "NOT_ASKED");
+
         for (Vote.Reason reason : Vote.Reason.values()) {
             Message message =
                     new Message(
