@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
@@ -45,7 +46,8 @@ final class OutputPipe implements Closeable {
         // Open for reading and writing, so it neither waits for a writer nor ends with the last
         // one.
         pipe = new RandomAccessFile(name.toFile(), "rw");
-        if (!Files.readAttributes(name, BasicFileAttributes.class).isOther()) {
+        if (!Files.readAttributes(name, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .isOther()) {
             close(); // Its name was cleaned away a moment ago.
             throw new IOException(name + " is not a pipe");
         }

@@ -28,6 +28,7 @@ final class PipePool {
 
     private final Path parent;
     private final Queue<Path> stock = new ConcurrentLinkedQueue<>();
+    private volatile Optional<UserPrincipal> user = Optional.empty();
 
     // The fields below are guarded by this.
     private Optional<Path> folder = Optional.empty();
@@ -46,23 +47,39 @@ final class PipePool {
         while (true) {
             Path name = stock.poll();
             if (name == null) {
-                fill();
-            } else if (Files.exists(name)) { // Hosts clean folders for temporary files.
+                fill(1);
+            } else if (isOurs(name.resolveSibling("")) && Files.exists(name)) {
                 return name;
             }
         }
     }
 
-    /** Makes a batch, unless another thread has just done so. */
-    private synchronized void fill() throws IOException {
-        if (!stock.isEmpty()) {
+    /** Refills a stock that runs low, so that no urgent run has to. */
+    synchronized void topUp() {
+        try {
+            fill(stock.isEmpty() ? 0 : BATCH / 2); // An empty one may have been deleted for good.
+        } catch (IOException e) {
+            // The run that finds no pipe tries again, and reports the reason.
+        }
+    }
+
+    /**
+     * Hosts clean folders for temporary files. Then any user can put links in the place of ours.
+     */
+    private boolean isOurs(Path folder) throws IOException {
+        return Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
+                && user.equals(Optional.of(Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS)));
+    }
+
+    /** Makes a batch, unless the stock has so many pipes. */
+    private synchronized void fill(int enough) throws IOException {
+        if (stock.size() >= enough) {
             return;
         }
         long now = System.nanoTime();
         if (now - pauseEndNanos < 0) {
             throw new IOException("mkfifo has just failed in " + parent);
         }
-        pauseEndNanos = now + TimeUnit.SECONDS.toNanos(MKFIFO_SECONDS);
         Path place = folder();
         List<Path> names = new ArrayList<>();
         List<String> command = new ArrayList<>(List.of("mkfifo", "-m", "600"));
@@ -92,13 +109,11 @@ final class PipePool {
     }
 
     private Path folder() throws IOException {
-        if (folder.filter(Files::isDirectory).isEmpty()) {
+        if (folder.isEmpty() || !isOurs(folder.get())) {
             Path another = Files.createTempDirectory(parent, PREFIX);
-            if (folder.isEmpty()) {
-                sweep(another);
-            }
             folder = Optional.of(another);
-            return another;
+            user = Optional.of(Files.getOwner(another));
+            sweep();
         }
         return folder.get();
     }
@@ -108,16 +123,13 @@ final class PipePool {
      * and loses its folder makes another one. Only real folders of the agent's own user are
      * touched, because nobody else can exchange those meanwhile.
      */
-    private void sweep(Path own) {
+    private void sweep() {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
-            UserPrincipal us = Files.getOwner(own);
             for (Path each : all) {
-                if (!each.equals(own)
-                        && Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS)
-                        && Files.getLastModifiedTime(each, LinkOption.NOFOLLOW_LINKS)
+                if (isOurs(each)
+                        && Files.getLastModifiedTime(each)
                                 .toInstant()
-                                .isBefore(Instant.now().minus(UNUSED))
-                        && Files.getOwner(each, LinkOption.NOFOLLOW_LINKS).equals(us)) {
+                                .isBefore(Instant.now().minus(UNUSED))) {
                     delete(each);
                 }
             }
@@ -130,7 +142,7 @@ final class PipePool {
     synchronized void delete() {
         stock.clear();
         try {
-            if (folder.isPresent()) {
+            if (folder.isPresent() && isOurs(folder.get())) {
                 delete(folder.get());
             }
         } catch (IOException e) {

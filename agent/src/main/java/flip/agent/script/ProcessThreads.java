@@ -6,11 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,7 +16,6 @@ import java.util.concurrent.TimeUnit;
  * one process may need a search through all of the host. No other one waits for that.
  */
 public final class ProcessThreads {
-    private final ThreadFactory makes;
     private final ExecutorService pool;
     private final ScheduledThreadPoolExecutor timer;
 
@@ -32,7 +29,6 @@ public final class ProcessThreads {
      * @param makes factory of the threads that work
      */
     ProcessThreads(ThreadFactory makes) {
-        this.makes = makes;
         pool = Executors.newCachedThreadPool(makes);
         timer = new ScheduledThreadPoolExecutor(1, named("flip-timer"));
         timer.setRemoveOnCancelPolicy(true);
@@ -40,27 +36,24 @@ public final class ProcessThreads {
         timer.prestartAllCoreThreads(); // Later there may be no thread to be had.
     }
 
-    /** Makes a pool of its own for a limited number of tasks. Each takes one thread. */
-    ThreadPoolExecutor limited(int most, int mostWaiting) {
-        ThreadPoolExecutor limited =
-                new ThreadPoolExecutor(
-                        most,
-                        most,
-                        10,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(mostWaiting),
-                        makes);
-        limited.allowCoreThreadTimeOut(true);
-        return limited;
+    /**
+     * Runs a task on another thread. Returns false if no thread can be had. Then the task does not
+     * run.
+     */
+    boolean start(Runnable task) {
+        try {
+            pool.execute(task);
+            return true;
+        } catch (OutOfMemoryError | RejectedExecutionException e) {
+            // The host is out of processes ("unable to create native thread"), which passes. Or the
+            // agent is ending.
+            return false;
+        }
     }
 
     /** Runs a task on another thread, or on this one if no other can be had. */
     void startOrDo(Runnable task) {
-        try {
-            pool.execute(task);
-        } catch (OutOfMemoryError | RejectedExecutionException e) {
-            // The host is out of processes ("unable to create native thread"), which passes. Or the
-            // agent is ending.
+        if (!start(task)) {
             task.run();
         }
     }

@@ -72,6 +72,7 @@ final class ScriptExecution implements Runnable {
 
     private long startedNanos = System.nanoTime();
 
+    /** Whether the thread of this run has finished its work. */
     private boolean done;
 
     /**
@@ -304,7 +305,11 @@ final class ScriptExecution implements Runnable {
      * Gives up a run whose script file could not be searched in time. That search may never end.
      */
     private void leftBehind() {
-        if (!isDone()) {
+        boolean isBack;
+        synchronized (this) {
+            isBack = done;
+        }
+        if (!isBack) {
             givenUp.accept(
                     this,
                     "was not started, and its folder, or the one for temporary files, still does not"
@@ -375,11 +380,6 @@ final class ScriptExecution implements Runnable {
 
     private synchronized boolean isOver() {
         return stage == Stage.OVER;
-    }
-
-    /** Returns whether the thread of this run has finished its work. */
-    synchronized boolean isDone() {
-        return done;
     }
 
     private synchronized void over() {

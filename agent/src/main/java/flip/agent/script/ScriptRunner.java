@@ -4,14 +4,14 @@ import flip.systems.RunOutcome;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -50,16 +50,23 @@ public final class ScriptRunner implements AutoCloseable {
     private final PipePool pipes;
     private final String marks = Long.toHexString(new SecureRandom().nextLong());
 
-    private final ThreadPoolExecutor releasing;
-    private final ThreadPoolExecutor others;
-
     // The fields below are guarded by this.
     private final Map<Long, ScriptExecution> present = new HashMap<>();
-
-    /** Runs whose threads may wait for ever. Their pools have more threads meanwhile. */
+    private final Turns releasing = new Turns(MOST_RELEASING);
+    private final Turns others = new Turns(MOST_AT_A_TIME);
     private final Set<ScriptExecution> stuck = new HashSet<>();
-
     private boolean stopping;
+
+    /** Queue of runs that share a number of places, in the order of their requests. */
+    private record Turns(int most, Deque<ScriptExecution> waiting, Set<ScriptExecution> working) {
+        Turns(int most) {
+            this(most, new ArrayDeque<>(), new HashSet<>());
+        }
+
+        boolean isRoom() {
+            return working.size() < most;
+        }
+    }
 
     /** Runner that keeps its pipes in the folder for temporary files. */
     public ScriptRunner(ScriptFolders folders) {
@@ -88,8 +95,6 @@ public final class ScriptRunner implements AutoCloseable {
         this.threads = threads;
         this.processes = processes;
         pipes = new PipePool(scratch);
-        releasing = threads.limited(MOST_RELEASING, MOST_WAITING);
-        others = threads.limited(MOST_AT_A_TIME, MOST_WAITING);
     }
 
     /** Finds the script that a run of that name would start. */
@@ -117,24 +122,24 @@ public final class ScriptRunner implements AutoCloseable {
                         this::givenUp);
         synchronized (this) {
             if (stopping) {
-                execution.refuse(
-                        "script " + run.script() + " is not started: the agent is stopping");
-                return execution.outcome();
+                return refused("script %s is not started: the agent is stopping", run);
+            }
+            Turns turns = turns(execution);
+            if (turns.waiting().size() >= MOST_WAITING) {
+                return refused(
+                        "script %s is not started: "
+                                + MOST_WAITING
+                                + " runs wait already; see which scripts hang",
+                        run);
             }
             if (present.putIfAbsent(run.id(), execution) != null) {
                 throw new IllegalArgumentException("there is a run " + run.id() + " already");
             }
-        }
-        try {
-            pool(execution).execute(() -> work(execution));
-        } catch (RejectedExecutionException e) {
-            execution.refuse(
-                    "script %s is not started: %d runs wait already; see which scripts hang"
-                            .formatted(run.script(), MOST_WAITING));
-        } catch (OutOfMemoryError e) { // No thread can be had.
-            execution.refuse(
-                    "script %s cannot be started: %s"
-                            .formatted(run.script(), StartFailure.OUT_OF_PROCESSES));
+            if (turns.isRoom()) {
+                begin(execution, turns);
+            } else {
+                turns.waiting().add(execution);
+            }
         }
         return execution.outcome().whenComplete((outcome, mistake) -> forget(run.id()));
     }
@@ -188,28 +193,49 @@ public final class ScriptRunner implements AutoCloseable {
                 .completeOnTimeout(null, grace.plus(KILL_MARGIN).toNanos(), TimeUnit.NANOSECONDS)
                 .join();
         threads.end();
-        releasing.shutdown();
-        others.shutdown();
         all.forEach(ScriptExecution::endAtOnce); // On a host too busy to have done so by now.
         pipes.delete();
+    }
+
+    /**
+     * Starts a run on a thread of its own. If no thread can be had, the caller gets that as the
+     * outcome.
+     */
+    private void begin(ScriptExecution execution, Turns turns) {
+        turns.working().add(execution);
+        if (!threads.start(() -> work(execution))) {
+            turns.working().remove(execution);
+            execution.refuse(
+                    "script %s cannot be started: %s"
+                            .formatted(execution.asked().script(), StartFailure.OUT_OF_PROCESSES));
+        }
     }
 
     private void work(ScriptExecution execution) {
         execution.run();
         synchronized (this) {
-            if (stuck.remove(execution)) {
-                resize(pool(execution), -1);
-            }
+            stuck.remove(execution);
+            Turns turns = turns(execution);
+            turns.working().remove(execution);
+            beginNext(turns);
+        }
+        pipes.topUp();
+    }
+
+    private void beginNext(Turns turns) {
+        while (turns.isRoom() && !turns.waiting().isEmpty()) {
+            begin(turns.waiting().remove(), turns);
         }
     }
 
-    private ThreadPoolExecutor pool(ScriptExecution execution) {
+    private Turns turns(ScriptExecution execution) {
         return execution.asked().releases() ? releasing : others;
     }
 
-    /** Adds a thread in place of one that may wait for ever. */
+    /** Replaces a thread that may wait for ever. */
     private synchronized void givenUp(ScriptExecution execution, String why) {
-        if (stopping || execution.isDone() || stuck.size() >= MOST_STUCK) {
+        Turns turns = turns(execution);
+        if (stopping || stuck.size() >= MOST_STUCK || !turns.working().remove(execution)) {
             return;
         }
         stuck.add(execution);
@@ -218,17 +244,15 @@ public final class ScriptRunner implements AutoCloseable {
                 execution.asked().script(),
                 why,
                 stuck.size());
-        resize(pool(execution), 1);
-    }
-
-    private static void resize(ThreadPoolExecutor pool, int more) {
-        int size = pool.getCorePoolSize() + more;
-        pool.setMaximumPoolSize(Math.max(size, pool.getCorePoolSize()));
-        pool.setCorePoolSize(size);
-        pool.setMaximumPoolSize(size);
+        beginNext(turns);
     }
 
     private synchronized void forget(long id) {
         present.remove(id);
+    }
+
+    private static CompletableFuture<RunOutcome> refused(String why, ScriptRun run) {
+        return CompletableFuture.completedFuture(
+                new RunOutcome.NotStarted(why.formatted(run.script())));
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,5 +58,36 @@ class PipePoolTest {
                         "flip-scripts-link");
         assertThat(used).exists();
         assertThat(elsewhere.resolve("7")).exists();
+    }
+
+    @Test
+    void aLinkInThePlaceOfTheFolderIsNeverFollowed() throws IOException {
+        PipePool used = new PipePool(parent);
+        PipePool deleted = new PipePool(parent);
+        Path victim = Files.createDirectory(parent.resolve("victim")).toRealPath();
+        Files.createFile(victim.resolve("1"));
+        for (PipePool pipes : List.of(used, deleted)) {
+            Path folder = pipes.take().resolveSibling("");
+            Files.move(folder, parent.resolve("cleaned-" + folder.getFileName()));
+            Files.createSymbolicLink(folder, victim);
+        }
+
+        deleted.delete();
+
+        assertThat(used.take().toRealPath().getParent()).isNotEqualTo(victim);
+        assertThat(victim.toFile().list()).containsExactly("1");
+    }
+
+    @Test
+    void aStockThatIsToppedUpNeverRunsOut() throws IOException {
+        PipePool pipes = new PipePool(parent);
+
+        for (int run = 0; run < 300; run++) {
+            Path pipe = pipes.take();
+            Files.delete(pipe);
+            pipes.topUp();
+
+            assertThat(pipe.getParent()).isNotEmptyDirectory();
+        }
     }
 }
