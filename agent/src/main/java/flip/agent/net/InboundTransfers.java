@@ -9,6 +9,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,8 +34,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     private final PayloadIntake payloadIntake;
     private final NetworkEventLog counts;
     private final Duration timeout;
-    private final Set<Channel> open = new HashSet<>();
-    private final SourceQuotas sourceQuotas = new SourceQuotas(LIMIT_CONNECTIONS, LIMIT_HELD_BYTES);
+    private final Set<Arrival> open = new HashSet<>();
 
     InboundTransfers(PayloadIntake payloadIntake, NetworkEventLog counts, Duration timeout) {
         this.payloadIntake = payloadIntake;
@@ -50,22 +51,40 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
             channel.close();
             return;
         }
-        SourceQuotas.Place place = sourceQuotas.opened(from);
-        if (place.isOverLimit()) {
-            place.close();
-            counts.count(NetworkEvent.CONNECTION_REFUSED, from);
-            channel.close();
-        } else {
-            admit(channel, new Arrival(channel, from, place));
+        Arrival arrival = new Arrival(channel, from);
+        admit(channel, arrival);
+        if (isOverLimit(arrival)) {
+            arrival.end(NetworkEvent.CONNECTION_REFUSED);
         }
     }
 
     void close() {
-        List.copyOf(open).forEach(Channel::close);
+        List.copyOf(open).forEach(arrival -> arrival.channel.close());
+    }
+
+    /**
+     * Source of a connection: its IPv4 address, or the first 64 bits of its IPv6 address. A host
+     * can choose the rest (RFC 7707 §2.1).
+     */
+    static byte[] source(InetSocketAddress from) {
+        return Arrays.copyOf(from.getAddress().getAddress(), Long.BYTES);
+    }
+
+    /** One source may have half of the connections, and two thirds of the memory. */
+    private boolean isOverLimit(Arrival arrival) {
+        List<Arrival> ofSource =
+                open.stream().filter(other -> Arrays.equals(other.source, arrival.source)).toList();
+        return exceeds(open, LIMIT_CONNECTIONS, LIMIT_HELD_BYTES)
+                || exceeds(ofSource, LIMIT_CONNECTIONS / 2, LIMIT_HELD_BYTES / 3 * 2);
+    }
+
+    private static boolean exceeds(Collection<Arrival> arrivals, int connections, int bytes) {
+        return arrivals.size() > connections
+                || arrivals.stream().mapToLong(each -> each.frame.heldBytes()).sum() > bytes;
     }
 
     private void admit(SocketChannel channel, Arrival arrival) {
-        open.add(channel);
+        open.add(arrival);
         // One deadline for the whole connection. Single bytes now and then do not keep it open.
         Future<?> deadline =
                 channel.eventLoop()
@@ -77,8 +96,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
                 .addListener(
                         closed -> {
                             deadline.cancel(false);
-                            open.remove(channel);
-                            arrival.place.close();
+                            open.remove(arrival);
                             arrival.end(NetworkEvent.CONNECTION_CUT);
                         });
         channel.pipeline().addLast(arrival);
@@ -88,16 +106,16 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     private final class Arrival extends SimpleChannelInboundHandler<ByteBuf> {
         private final Channel channel;
         private final InetSocketAddress from;
-        private final SourceQuotas.Place place;
+        private final byte[] source;
         private final InboundFrame frame = new InboundFrame();
 
         /** True once the end of this connection was counted. */
         private boolean ended;
 
-        Arrival(Channel channel, InetSocketAddress from, SourceQuotas.Place place) {
+        Arrival(Channel channel, InetSocketAddress from) {
             this.channel = channel;
             this.from = from;
-            this.place = place;
+            this.source = source(from);
         }
 
         @Override
@@ -105,13 +123,11 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
             if (ended) {
                 return;
             }
-            InboundFrame.Progress progress = frame.take(received);
-            place.setBytes(frame.heldBytes());
-            switch (progress) {
+            switch (frame.take(received)) {
                 case TOO_SHORT -> end(NetworkEvent.REFUSED_TOO_SHORT);
                 case TOO_LONG -> end(NetworkEvent.REFUSED_TOO_LONG);
                 case INCOMPLETE -> {
-                    if (place.isOverLimit()) {
+                    if (isOverLimit(this)) {
                         end(NetworkEvent.CONNECTION_REFUSED);
                     }
                 }
