@@ -1,12 +1,16 @@
 package flip.agent.disk;
 
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -50,7 +54,13 @@ public final class DiskWriter implements AutoCloseable {
     private final LongConsumer onDurable;
     private final Consumer<Throwable> broken;
     private final Timeouts timeouts;
-    private final Thread thread;
+
+    /** A daemon: a disk that never answers must not keep the process from ending. */
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(
+                    1,
+                    new ThreadFactoryBuilder().setNameFormat("flip-disk").setDaemon(true).build(),
+                    new ThreadPoolExecutor.DiscardPolicy());
 
     // All fields below are guarded by this.
     private long newest = Long.MIN_VALUE;
@@ -65,7 +75,6 @@ public final class DiskWriter implements AutoCloseable {
     private boolean writing;
     private long writingSince;
     private boolean closing;
-    private boolean abandoned;
 
     /**
      * Starts the thread, which waits for submissions.
@@ -93,10 +102,8 @@ public final class DiskWriter implements AutoCloseable {
         this.onDurable = onDurable;
         this.broken = broken;
         this.timeouts = timeouts;
-        this.thread = new Thread(this::run, "flip-disk");
-        // A disk that never answers must not keep the process from ending.
-        thread.setDaemon(true);
-        thread.start();
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread.prestartCoreThread(); // Later there may be no thread to be had.
     }
 
     /**
@@ -110,9 +117,11 @@ public final class DiskWriter implements AutoCloseable {
         if (closing) {
             return;
         }
+        if (unwritten.isEmpty()) { // Otherwise a write is under way, or planned.
+            writeAfter(Duration.ZERO);
+        }
         newest = number;
         unwritten = Optional.of(payload.clone());
-        notifyAll();
     }
 
     /** Reason why the disk does not take the latest state; empty when all is well. */
@@ -144,49 +153,36 @@ public final class DiskWriter implements AutoCloseable {
     public boolean close(Duration limit) {
         synchronized (this) {
             closing = true;
-            notifyAll();
+            if (unwritten.isEmpty()) {
+                thread.shutdown();
+            }
         }
-        try {
-            thread.join(Math.max(1, limit.toMillis()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(thread, limit);
         synchronized (this) {
-            abandoned = true;
-            notifyAll();
+            thread.shutdown();
             return unwritten.isEmpty();
         }
     }
 
-    private void run() {
+    private void writeAfter(Duration pause) {
+        Future<?> unused =
+                thread.schedule(() -> write(pause), pause.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void write(Duration waited) {
         try {
-            Duration pause = timeouts.firstPause();
-            while (awaitWork()) {
-                if (writeNewest()) {
-                    pause = timeouts.firstPause();
-                } else {
-                    pauseBeforeRetry(pause);
-                    pause =
-                            Collections.min(
-                                    List.of(pause.multipliedBy(2), timeouts.longestPause()));
-                }
-            }
-        } catch (InterruptedException e) {
-            log.warn("the thread that writes the state was interrupted, and ends");
+            writeNewest();
+        } catch (IOException e) {
+            failed(e);
+            Duration pause = waited.isZero() ? timeouts.firstPause() : waited.multipliedBy(2);
+            writeAfter(Comparators.min(pause, timeouts.longestPause()));
         } catch (RuntimeException | Error e) {
+            thread.shutdown();
             broken.accept(e);
         }
     }
 
-    /** Waits for a submission. Returns false when there will be no more work. */
-    private synchronized boolean awaitWork() throws InterruptedException {
-        while (unwritten.isEmpty() && !closing) {
-            wait();
-        }
-        return unwritten.isPresent() && !abandoned;
-    }
-
-    private boolean writeNewest() {
+    private void writeNewest() throws IOException {
         long number;
         byte[] payload;
         synchronized (this) {
@@ -195,16 +191,10 @@ public final class DiskWriter implements AutoCloseable {
             writing = true;
             writingSince = System.nanoTime();
         }
-        try {
-            store.store(payload);
-        } catch (IOException e) {
-            failed(e);
-            return false;
-        }
+        store.store(payload);
         if (written(number)) {
             report(number);
         }
-        return true;
     }
 
     private synchronized void failed(IOException e) {
@@ -228,6 +218,12 @@ public final class DiskWriter implements AutoCloseable {
             log.info("{} can be written again, after {} of failures", where, seconds(lasted));
             failure = "";
         }
+        boolean abandoned = thread.isShutdown();
+        if (unwritten.isPresent()) {
+            writeAfter(Duration.ZERO);
+        } else if (closing) {
+            thread.shutdown();
+        }
         return !abandoned;
     }
 
@@ -236,21 +232,6 @@ public final class DiskWriter implements AutoCloseable {
             executor.execute(() -> onDurable.accept(number));
         } catch (RejectedExecutionException e) {
             log.info("{} was written after the node had ended", where);
-        }
-    }
-
-    /**
-     * Waits before a retry. A new submission does not shorten the pause, so a broken disk gets no
-     * more attempts than planned.
-     */
-    private synchronized void pauseBeforeRetry(Duration pause) throws InterruptedException {
-        long until = System.nanoTime() + pause.toNanos();
-        while (!abandoned) {
-            long left = until - System.nanoTime();
-            if (left <= 0) {
-                return;
-            }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
         }
     }
 
