@@ -33,8 +33,10 @@ import java.util.stream.Stream;
 
 /** Answers what the management socket asks. The node is asked on its own event loop. */
 final class AgentAdminSource implements AdminSource {
-    /** Longest wait for the event loop of the node. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    /**
+     * Longest wait for the event loop of the node. A command waits for 5 s, and gets the reason.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(4);
 
     private final long startedAt = System.nanoTime();
     private final StepRecorder stepRecorder;

@@ -131,10 +131,8 @@ final class AgentShutdown {
 
     private void askedAgain() {
         if (nanoTime.getAsLong() - askedAt >= SAME_REQUEST.toNanos()) {
+            log.warn("asked again to leave: the agent ends at once, and {}", HELD);
             atOnce.complete(true);
-            log.warn(
-                    "asked again to leave: the agent ends at once, and data may still be held"
-                            + " here");
         }
     }
 
@@ -149,8 +147,10 @@ final class AgentShutdown {
     }
 
     private void tooLate() {
-        if (atOnce.complete(true)) {
+        try {
             log.error("not left within {} s: {}", limit().toSeconds(), HELD);
+        } finally {
+            atOnce.complete(true); // Last, because the log ends with the process.
         }
     }
 

@@ -5,7 +5,9 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.slf4j.event.Level;
 
 /** Entry point of the process. Starts the agent, or passes a command on. */
 public final class Main {
@@ -14,6 +16,9 @@ public final class Main {
     /** Runs one command. */
     public static void main(String[] arguments) {
         try {
+            if (List.of(arguments).contains("release")) { // The only other command that logs.
+                LogStyle.apply(Level.INFO);
+            }
             Optional<AgentArguments> agent = AgentArguments.parse(arguments);
             System.exit(
                     agent.isPresent()

@@ -47,6 +47,8 @@ public final class AdminClient {
     /** Time after which a silent agent counts as hung. */
     private static final long TIMEOUT_SECONDS = 5;
 
+    private static final int LONGEST_ANSWER_BYTES = 16 << 20;
+
     @Option(
             names = {"-s", "--socket"},
             paramLabel = "SOCKET",
@@ -171,7 +173,7 @@ public final class AdminClient {
                     .execute(() -> close(channel));
             channel.connect(UnixDomainSocketAddress.of(path));
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
-            return answer(Channels.newInputStream(channel).readAllBytes());
+            return answer(Channels.newInputStream(channel).readNBytes(LONGEST_ANSWER_BYTES));
         } catch (AsynchronousCloseException e) {
             throw silent(path, "no answer for " + TIMEOUT_SECONDS + " s");
         } catch (IOException e) {
