@@ -179,10 +179,12 @@ final class Prober {
 
     private void pingThroughRelays(Moment now, Member target, Effects effects) {
         int left = RELAYS;
+        // Members that never answer must not use up the pings of one that answers through relays.
+        int most = MOST_RELAYED + (target.isDetour(now, Duration.ZERO) ? RELAYS : 0);
         List<Member> relays = new ArrayList<>(self.members().all());
         Collections.rotate(relays, self.random().nextInt(relays.size()));
         for (Member relay : relays) {
-            if (left == 0 || relayed == MOST_RELAYED) {
+            if (left == 0 || relayed >= most) {
                 return;
             }
             if (relay != target && self.isReached(now, relay.id())) {
