@@ -35,10 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cluster of three servers in memory, in which one leaves and comes back again and again. Takeovers
- * are rare, and Java runs rare code several times as slowly, because it is not compiled yet. So
- * this cluster has that code compiled before the first real takeover. It has no clock, socket, disk
- * or script, and does not reach the node of this server.
+ * Cluster of three servers in memory, in which one leaves or crashes again and again. Takeovers are
+ * rare, and Java runs rare code several times as slowly, because it is not compiled yet. So this
+ * cluster has that code compiled before the first real takeover. It has no clock, socket, disk or
+ * script, and does not reach the node of this server.
  */
 final class WarmUpCluster {
     /** Addresses and ports are there because they must be. Nothing is ever sent to them. */
@@ -119,10 +119,15 @@ final class WarmUpCluster {
         players.values().forEach(Player::start);
         awaitAllUp();
         Player leaver = players.firstEntry().getValue();
+        Player other = players.lastEntry().getValue();
         int done = 0;
         while (done < moves && !isOver()) {
-            leaver.happens(new Event.Leave());
-            while (leaver.node.isPresent() && !isOver()) {
+            if (done % 3 == 1) {
+                leaver.node = Optional.empty(); // A crash.
+            } else {
+                leaver.happens(new Event.Leave());
+            }
+            while ((leaver.node.isPresent() || other.seesUp(leaver.id)) && !isOver()) {
                 step();
             }
             leaver.start();
@@ -196,7 +201,11 @@ final class WarmUpCluster {
         }
 
         boolean isUp() {
-            return node.filter(present -> present.view().isUp(id)).isPresent();
+            return node.filter(present -> present.leaseUntil().isAfter(now)).isPresent();
+        }
+
+        boolean seesUp(ServerId server) {
+            return node.filter(present -> present.view().isUp(server)).isPresent();
         }
 
         Moment wakeAt() {
@@ -254,7 +263,8 @@ final class WarmUpCluster {
 
         @Override
         public void tell(Notice notice) {
-            String unused = NoticeLog.sentence(notice);
+            // For the log and the recorder. The first text of each record takes milliseconds.
+            String unused = NoticeLog.sentence(notice) + notice;
         }
 
         @Override

@@ -2,10 +2,12 @@ package flip.agent.dump;
 
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
+import flip.systems.LastWillMessages;
 import flip.systems.World;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -87,6 +89,9 @@ record WorldCall(Method method, List<Object> arguments) {
         }
         if (argument instanceof PersistentState state) {
             return sum(Wire.encodeState(state));
+        }
+        if (argument instanceof LastWillMessages will) {
+            return will.driver() + " " + Maps.transformValues(will.messages(), WorldCall::brief);
         }
         String text = argument.toString().replace('\n', ' ');
         return text.length() <= LONGEST
