@@ -1,6 +1,7 @@
 package flip.lab.bench;
 
 import flip.lab.measure.Contender;
+import java.time.Duration;
 import java.util.List;
 
 /** Measures a crash of the owner's host, until its successor answers the client. */
@@ -14,7 +15,7 @@ record CrashPart(int runs) implements Part {
     public String about() {
         return """
         The owner's host crashes at a random moment. Its link, its processes and its addresses are gone at
-        once. The time ends when the successor answers the client.""";
+        once. The time runs from the owner's last answer to the client until the first answer of its successor.""";
     }
 
     @Override
@@ -33,10 +34,13 @@ record CrashPart(int runs) implements Part {
         long crashed = System.nanoTime();
         arena.owner().crash();
         long answered = arena.answerFrom(Contender.SUCCESSOR, crashed).at();
+        // The command that pulls the cable needs some milliseconds to start.
+        Duration silence =
+                arena.lab().answers().longestSilence(Contender.ADDRESS, crashed, answered);
         return List.of(
                 Figures.millis(
                         "owner's crash to an answer of its successor",
                         arena.contender().name(),
-                        answered - crashed));
+                        silence.toNanos()));
     }
 }

@@ -112,8 +112,9 @@ final class Crowd implements AutoCloseable {
     private Map<String, Long> sent() {
         Map<String, Long> sent = new TreeMap<>();
         for (Host host : lab.hosts().servers()) {
-            String count = host.namespace().run("cat", "/sys/class/net/eth0/statistics/tx_packets");
-            sent.put(host.name(), Long.parseLong(count.strip()));
+            // Of IP only. The kernel adds ARP for each neighbour that it has not used for a while.
+            String counters = host.namespace().run("nstat", "-asz", "IpOutRequests");
+            sent.put(host.name(), Long.parseLong(counters.split("\\s+", 4)[2]));
         }
         return sent;
     }

@@ -23,7 +23,8 @@ public final class Scale {
     static final String ABOUT =
             """
             Clusters of several sizes, with all agents on one machine and five voters. *All up* is the time from the start. *Sends*
-            is the most that a server sends, in packets a second, of what `flip validate` says. *Crash* is how long the client waits
+            is the most that a server sends, in IP packets a second, of what `flip validate` says. The ARP packets of the
+            kernel come on top. *Crash* is how long the client waits
             when the owner of the address crashes. Then all agents stand still for 10 s. 10 s later they are measured again.
             Processor and memory are those of one agent with its driver and the address watch.""";
 
