@@ -17,7 +17,7 @@
 (*   every step may come late or never.                                    *)
 (* - X as a voter, and other voters. X never votes. A new generation has   *)
 (*   the same voters, with the same disks.                                 *)
-(* - How a cluster forms, and what lost disks do to that: see Genesis.tla. *)
+(* - How a cluster forms, and what lost disks do to it: see Formation.tla. *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets, TLC
 

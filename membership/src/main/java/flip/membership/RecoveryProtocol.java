@@ -199,9 +199,9 @@ final class RecoveryProtocol {
         phase = next;
         agreed.clear();
         giveUpAt = now.plus(self.longestBinding().multipliedBy(4));
-        boolean binding = phase == Phase.ORDERING;
+        boolean ordered = phase == Phase.ORDERING;
         outcome =
-                (binding ? "the other voters are told" : "the other voters are asked")
+                (ordered ? "the other voters are told" : "the other voters are asked")
                         + " to go on without "
                         + names(order.lost());
         effects.warn("an operator says that voters are lost: " + outcome);
@@ -291,13 +291,13 @@ final class RecoveryProtocol {
         if (refusal.isEmpty() && !same) {
             refusal = Optional.of(differsFrom(from));
         }
-        if (refusal.isEmpty() && question.binding() && !followsAlready) {
+        if (refusal.isEmpty() && question.ordered() && !followsAlready) {
             follow(asked.atLeast(epoch(), self.longestBinding()));
         }
         effects.send(
                 from,
                 new Message.RecoveryAnswered(
-                        Wire.digest(asked), question.binding(), refusal.orElse("")));
+                        Wire.digest(asked), question.ordered(), refusal.orElse("")));
     }
 
     private String differsFrom(ServerId other) {
@@ -317,7 +317,7 @@ final class RecoveryProtocol {
         boolean expected =
                 phase != Phase.IDLE
                         && answer.orderDigest() == Wire.digest(order)
-                        && answer.binding() == (phase == Phase.ORDERING)
+                        && answer.ordered() == (phase == Phase.ORDERING)
                         && others(order.lost()).contains(from);
         if (!expected) {
             return;

@@ -127,7 +127,7 @@ final class Transcript {
             return "here is configuration " + offered.configVersion().version();
         } else if (body instanceof Message.RecoveryAsked asked) {
             String lost = asked.recovery().lost().toString();
-            return asked.binding()
+            return asked.ordered()
                     ? "go on without " + lost
                     : "shall we go on without " + lost + "?";
         } else if (body instanceof Message.RecoveryAnswered answered) {

@@ -61,15 +61,15 @@ final class AliveIsEntitled implements Invariant {
         if (run.verb() != Verb.ALIVE) {
             return;
         }
-        DatumName thing = new DatumName(run.system(), run.datum());
-        require(status.leased() && !status.leaseLeft().isNegative(), server, thing, "no lease");
+        DatumName datum = new DatumName(run.system(), run.datum());
+        require(status.leased() && !status.leaseLeft().isNegative(), server, datum, "no lease");
         require(
                 status.view().isUp(server, status.incarnation()),
                 server,
-                thing,
+                datum,
                 "incarnation " + status.incarnation().number() + " is not up in " + status.view());
         NodeStatus.SystemStatus system = status.systems().get(run.system());
-        require(system != null, server, thing, "no such system");
+        require(system != null, server, datum, "no such system");
         if (system == null) {
             return;
         }
@@ -79,14 +79,14 @@ final class AliveIsEntitled implements Invariant {
                     && lot.getValue().data().containsKey(run.datum())) {
                 given = true;
                 requireRelease(
-                        server, thing, status, new Claim(server, run.system(), lot.getKey()));
+                        server, datum, status, new Claim(server, run.system(), lot.getKey()));
             }
         }
-        require(given, server, thing, "the plan does not give it");
+        require(given, server, datum, "the plan does not give it");
     }
 
-    private void requireRelease(ServerId server, DatumName thing, NodeStatus status, Claim claim) {
-        SystemSpec spec = truth.system(thing.system()).orElseThrow();
+    private void requireRelease(ServerId server, DatumName datum, NodeStatus status, Claim claim) {
+        SystemSpec spec = truth.system(datum.system()).orElseThrow();
         if (spec.kind() == SystemSpec.Kind.REPLICATE) {
             return;
         }
@@ -95,19 +95,19 @@ final class AliveIsEntitled implements Invariant {
         boolean mayTake =
                 spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE
                         && waited.compareTo(spec.handoverTimeout().multipliedBy(100)) >= 0;
-        for (Hold other : truth.holds().of(thing)) {
+        for (Hold other : truth.holds().of(datum)) {
             ServerState serverState = status.view().serverStates().get(other.server());
             boolean isUp =
                     serverState != null
                             && serverState.isUp(other.incarnation())
                             && !other.server().equals(server);
-            require(!isUp || mayTake, server, thing, "not released: " + other);
+            require(!isUp || mayTake, server, datum, "not released: " + other);
         }
     }
 
-    private static void require(boolean holds, ServerId server, DatumName thing, String otherwise) {
+    private static void require(boolean holds, ServerId server, DatumName datum, String otherwise) {
         if (!holds) {
-            throw new Violation("I4", server + " starts alive of " + thing + ": " + otherwise);
+            throw new Violation("I4", server + " starts alive of " + datum + ": " + otherwise);
         }
     }
 }

@@ -87,8 +87,8 @@ public final class Checks {
     }
 
     /** The node heard that another host claims that thing. */
-    public void contested(ServerId server, DatumName thing, NodeStatus before, NodeStatus after) {
-        each(invariant -> invariant.contested(server, thing, before, after));
+    public void contested(ServerId server, DatumName datum, NodeStatus before, NodeStatus after) {
+        each(invariant -> invariant.contested(server, datum, before, after));
     }
 
     /** A driver sends the last will of that server, which names that incarnation. */

@@ -26,8 +26,8 @@ public final class DocumentedTables {
         table.forEach((datum, server) -> add(expected, datum, server));
         Map<String, Set<ServerId>> found = new TreeMap<>();
         truth.holds().all().stream()
-                .filter(hold -> hold.thing().system().equals(system))
-                .forEach(hold -> add(found, hold.thing().datum(), hold.server()));
+                .filter(hold -> hold.datum().system().equals(system))
+                .forEach(hold -> add(found, hold.datum().datum(), hold.server()));
         if (!found.equals(expected)) {
             throw new Violation("I9", "expected " + expected + ", found " + found);
         }

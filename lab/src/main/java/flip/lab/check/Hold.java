@@ -20,7 +20,7 @@ public final class Hold {
     private boolean outlived;
 
     private final ServerId server;
-    private final DatumName thing;
+    private final DatumName datum;
     private final Incarnation incarnation;
     private final boolean driven;
 
@@ -32,9 +32,9 @@ public final class Hold {
 
     private boolean contested;
 
-    Hold(ServerId server, DatumName thing, Incarnation incarnation, boolean driven) {
+    Hold(ServerId server, DatumName datum, Incarnation incarnation, boolean driven) {
         this.server = server;
-        this.thing = thing;
+        this.datum = datum;
         this.incarnation = incarnation;
         this.driven = driven;
     }
@@ -43,8 +43,8 @@ public final class Hold {
         return server;
     }
 
-    public DatumName thing() {
-        return thing;
+    public DatumName datum() {
+        return datum;
     }
 
     /** Incarnation in which the holder acquired the thing. */
@@ -118,6 +118,6 @@ public final class Hold {
 
     @Override
     public String toString() {
-        return thing + " on " + server + " (incarnation " + incarnation.number() + ")";
+        return datum + " on " + server + " (incarnation " + incarnation.number() + ")";
     }
 }

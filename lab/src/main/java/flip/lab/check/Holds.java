@@ -13,14 +13,14 @@ public final class Holds {
     private final TreeMap<DatumName, TreeMap<ServerId, Hold>> byThing = new TreeMap<>();
 
     /** An {@code alive} starts in that incarnation of the server, by a script or by a driver. */
-    public void begin(ServerId server, DatumName thing, Incarnation incarnation, boolean driven) {
-        byThing.computeIfAbsent(thing, unknown -> new TreeMap<>())
-                .put(server, new Hold(server, thing, incarnation, driven));
+    public void begin(ServerId server, DatumName datum, Incarnation incarnation, boolean driven) {
+        byThing.computeIfAbsent(datum, unknown -> new TreeMap<>())
+                .put(server, new Hold(server, datum, incarnation, driven));
     }
 
     /** A {@code down} succeeded. */
-    public void end(ServerId server, DatumName thing) {
-        TreeMap<ServerId, Hold> holders = byThing.get(thing);
+    public void end(ServerId server, DatumName datum) {
+        TreeMap<ServerId, Hold> holders = byThing.get(datum);
         if (holders != null) {
             holders.remove(server);
         }
@@ -30,13 +30,13 @@ public final class Holds {
      * A {@code down} of that thing ends at that moment. It fails, or takes longer than the guard
      * allows.
      */
-    public void failsAt(ServerId server, DatumName thing, Duration moment) {
-        of(server, thing).ifPresent(hold -> hold.failsAt(moment));
+    public void failsAt(ServerId server, DatumName datum, Duration moment) {
+        of(server, datum).ifPresent(hold -> hold.failsAt(moment));
     }
 
     /** From now on, nobody can run {@code down} for that thing. */
-    public void hinder(ServerId server, DatumName thing, Hindrance why) {
-        of(server, thing).ifPresent(hold -> hold.hinder(why));
+    public void hinder(ServerId server, DatumName datum, Hindrance why) {
+        of(server, datum).ifPresent(hold -> hold.hinder(why));
     }
 
     /** From now on, nobody can run {@code down} for anything on that server. */
@@ -57,13 +57,13 @@ public final class Holds {
     }
 
     /** The reason is gone, for that thing. */
-    public void free(ServerId server, DatumName thing, Hindrance why, Duration now) {
-        of(server, thing).ifPresent(hold -> hold.free(why, now));
+    public void free(ServerId server, DatumName datum, Hindrance why, Duration now) {
+        of(server, datum).ifPresent(hold -> hold.free(why, now));
     }
 
     /** The server hears another host claim that thing. */
-    public void contest(ServerId server, DatumName thing) {
-        of(server, thing).ifPresent(Hold::contest);
+    public void contest(ServerId server, DatumName datum) {
+        of(server, datum).ifPresent(Hold::contest);
     }
 
     /** The host is gone, with all that it held. */
@@ -72,14 +72,14 @@ public final class Holds {
     }
 
     /** Hold of that thing on that server. */
-    public Optional<Hold> of(ServerId server, DatumName thing) {
-        TreeMap<ServerId, Hold> holders = byThing.get(thing);
+    public Optional<Hold> of(ServerId server, DatumName datum) {
+        TreeMap<ServerId, Hold> holders = byThing.get(datum);
         return holders == null ? Optional.empty() : Optional.ofNullable(holders.get(server));
     }
 
     /** All holds of that thing. */
-    public List<Hold> of(DatumName thing) {
-        TreeMap<ServerId, Hold> holders = byThing.get(thing);
+    public List<Hold> of(DatumName datum) {
+        TreeMap<ServerId, Hold> holders = byThing.get(datum);
         return holders == null ? List.of() : List.copyOf(holders.values());
     }
 

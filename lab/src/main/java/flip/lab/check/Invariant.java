@@ -39,7 +39,7 @@ public interface Invariant {
      * The node heard that another host claims that thing. Its status is given before and after
      * that.
      */
-    default void contested(ServerId server, DatumName thing, NodeStatus before, NodeStatus after) {}
+    default void contested(ServerId server, DatumName datum, NodeStatus before, NodeStatus after) {}
 
     /** A driver sends the last will of that server, which names that incarnation. */
     default void willed(ServerId server, Incarnation incarnation) {}

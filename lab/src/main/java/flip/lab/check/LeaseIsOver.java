@@ -136,7 +136,7 @@ final class LeaseIsOver implements Invariant {
         }
         for (Hold hold : truth.holds().byServer(server)) {
             boolean stops =
-                    truth.system(hold.thing().system())
+                    truth.system(hold.datum().system())
                             .filter(it -> it.policy() == SystemSpec.NoQuorumPolicy.STOP)
                             .isPresent();
             if (stops

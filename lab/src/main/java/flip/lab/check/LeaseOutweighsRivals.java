@@ -18,28 +18,28 @@ final class LeaseOutweighsRivals implements Invariant {
     }
 
     @Override
-    public void contested(ServerId server, DatumName thing, NodeStatus before, NodeStatus after) {
-        if (!isAlive(before, thing)) {
+    public void contested(ServerId server, DatumName datum, NodeStatus before, NodeStatus after) {
+        if (!isAlive(before, datum)) {
             return;
         }
-        if (before.leased() && !isAlive(after, thing)) {
-            throw new Violation("I12", server + " has a lease and lets a rival have " + thing);
+        if (before.leased() && !isAlive(after, datum)) {
+            throw new Violation("I12", server + " has a lease and lets a rival have " + datum);
         }
-        if (!before.leased() && yields(thing) && isAlive(after, thing)) {
-            throw new Violation("I12", server + " has no lease and keeps " + thing);
+        if (!before.leased() && yields(datum) && isAlive(after, datum)) {
+            throw new Violation("I12", server + " has no lease and keeps " + datum);
         }
     }
 
-    private static boolean isAlive(NodeStatus status, DatumName thing) {
-        NodeStatus.SystemStatus system = status.systems().get(thing.system());
+    private static boolean isAlive(NodeStatus status, DatumName datum) {
+        NodeStatus.SystemStatus system = status.systems().get(datum.system());
         return system != null
                 && system.groups().values().stream()
-                        .map(lot -> lot.data().get(thing.datum()))
+                        .map(lot -> lot.data().get(datum.datum()))
                         .anyMatch(it -> it != null && it.state() == HoldingState.ALIVE);
     }
 
-    private boolean yields(DatumName thing) {
-        return truth.system(thing.system())
+    private boolean yields(DatumName datum) {
+        return truth.system(datum.system())
                 .filter(system -> system.kind() != SystemSpec.Kind.REPLICATE)
                 .filter(system -> system.conflict() == SystemSpec.Conflict.YIELD)
                 .isPresent();

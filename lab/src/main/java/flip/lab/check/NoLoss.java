@@ -182,45 +182,47 @@ public final class NoLoss {
     }
 
     private Optional<String> misplaced(
-            DatumName thing,
+            DatumName datumName,
             List<ServerId> intended,
             boolean stops,
             Collection<ServerId> connected) {
         TreeSet<ServerId> holders = new TreeSet<>();
-        for (Hold hold : truth.holds().of(thing)) {
+        for (Hold hold : truth.holds().of(datumName)) {
             // Under freeze, a server that is cut off keeps its data.
             if (stops || connected.contains(hold.server())) {
                 holders.add(hold.server());
             }
         }
         if (!holders.equals(new TreeSet<>(intended))) {
-            return Optional.of(thing + " is held by " + holders + ", and meant for " + intended);
+            return Optional.of(
+                    datumName + " is held by " + holders + ", and meant for " + intended);
         }
         for (ServerId holder : holders) {
-            if (!isAlive(holder, thing)) {
-                return Optional.of(thing + " is not alive yet on " + holder);
+            if (!isAlive(holder, datumName)) {
+                return Optional.of(datumName + " is not alive yet on " + holder);
             }
         }
         return Optional.empty();
     }
 
-    private boolean isAlive(ServerId server, DatumName thing) {
+    private boolean isAlive(ServerId server, DatumName datumName) {
         return truth.status(server).stream()
                 .flatMap(
                         status ->
-                                Optional.ofNullable(status.systems().get(thing.system())).stream())
+                                Optional.ofNullable(status.systems().get(datumName.system()))
+                                        .stream())
                 .flatMap(system -> system.groups().values().stream())
-                .flatMap(lot -> Optional.ofNullable(lot.data().get(thing.datum())).stream())
+                .flatMap(lot -> Optional.ofNullable(lot.data().get(datumName.datum())).stream())
                 .anyMatch(datum -> datum.state() == HoldingState.ALIVE);
     }
 
     private Optional<String> superfluous(NodeStatus status, Collection<ServerId> connected) {
         for (Hold hold : truth.holds().all()) {
-            NodeStatus.SystemStatus system = status.systems().get(hold.thing().system());
+            NodeStatus.SystemStatus system = status.systems().get(hold.datum().system());
             boolean known =
                     system != null
                             && system.groups().values().stream()
-                                    .anyMatch(lot -> lot.data().containsKey(hold.thing().datum()));
+                                    .anyMatch(lot -> lot.data().containsKey(hold.datum().datum()));
             if (!known && connected.contains(hold.server())) {
                 return Optional.of(hold + " is in no configuration any more");
             }

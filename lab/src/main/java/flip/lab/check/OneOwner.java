@@ -30,22 +30,22 @@ final class OneOwner implements Invariant {
     /** An excuse has ended, so what was held too long counts again. */
     @Override
     public void excusesEnd(ServerId server) {
-        truth.holds().byServer(server).forEach(hold -> check(hold.thing()));
+        truth.holds().byServer(server).forEach(hold -> check(hold.datum()));
     }
 
-    private void check(DatumName thing) {
-        if (!isExclusive(thing)) {
+    private void check(DatumName datum) {
+        if (!isExclusive(datum)) {
             return;
         }
         List<Hold> holders =
-                truth.holds().of(thing).stream().filter(hold -> !isExcused(truth, hold)).toList();
+                truth.holds().of(datum).stream().filter(hold -> !isExcused(truth, hold)).toList();
         if (holders.size() > 1) {
-            throw new Violation("I3", thing + " has two owners: " + holders);
+            throw new Violation("I3", datum + " has two owners: " + holders);
         }
     }
 
-    private boolean isExclusive(DatumName thing) {
-        return truth.system(thing.system())
+    private boolean isExclusive(DatumName datum) {
+        return truth.system(datum.system())
                 .filter(system -> system.kind() != SystemSpec.Kind.REPLICATE)
                 .filter(system -> system.policy() == SystemSpec.NoQuorumPolicy.STOP)
                 .isPresent();

@@ -280,8 +280,8 @@ final class Chaos {
     private void forge() {
         List<Hold> all = cluster.holds().all();
         if (!all.isEmpty()) {
-            DatumName thing = all.get(random.nextInt(all.size())).thing();
-            cluster.servers().forEach(server -> cluster.segment().forge(server, thing));
+            DatumName datumName = all.get(random.nextInt(all.size())).datum();
+            cluster.servers().forEach(server -> cluster.segment().forge(server, datumName));
         }
     }
 

@@ -207,8 +207,8 @@ final class Cluster implements Truth, Surroundings {
     }
 
     @Override
-    public void announce(ServerId where, DatumName thing) {
-        segment.announce(where, thing);
+    public void announce(ServerId where, DatumName datum) {
+        segment.announce(where, datum);
     }
 
     @Override

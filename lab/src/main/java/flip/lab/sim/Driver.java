@@ -154,8 +154,8 @@ final class Driver {
             return;
         }
         Moment now = clock.at(simulation.nowNanos());
-        for (DatumName thing : has.things()) {
-            leases.renew(thing.system(), surroundings.leaseOf(thing.system(), now, quorumLease));
+        for (DatumName datum : has.things()) {
+            leases.renew(datum.system(), surroundings.leaseOf(datum.system(), now, quorumLease));
         }
         leases.lookLater();
         // The quorum's lease changes only in a step of the node.
@@ -194,7 +194,7 @@ final class Driver {
     private void begin(Run run) {
         will.agentSpeaks();
         if (run.verb() == Verb.ALIVE) {
-            has.add(thing(run));
+            has.add(datum(run));
         }
         scripts.run(run);
         leases.lookLater();
@@ -204,7 +204,7 @@ final class Driver {
         return run.tool().equals(new Tool.Driver(name));
     }
 
-    private static DatumName thing(Run run) {
+    private static DatumName datum(Run run) {
         return new DatumName(run.system(), run.datum());
     }
 
@@ -296,8 +296,8 @@ final class Driver {
 
     private void giveBackAll() {
         boolean all = true;
-        for (DatumName thing : has.things()) {
-            all &= has.givesBack(thing);
+        for (DatumName datum : has.things()) {
+            all &= has.givesBack(datum);
         }
         if (all) {
             will.say();
@@ -350,8 +350,8 @@ final class Driver {
     }
 
     private void tellOfEnd(String reason) {
-        for (DatumName thing : has.things()) {
-            agent.deliver(new Event.Lost(thing.system(), thing.datum(), reason));
+        for (DatumName datum : has.things()) {
+            agent.deliver(new Event.Lost(datum.system(), datum.datum(), reason));
         }
         untold++;
         agent.deliver(new Event.DriverEnded(name));
@@ -399,9 +399,9 @@ final class Driver {
         if (!given.isEmpty() && has.isEmpty()) {
             will.inSilence(this::sayLastWords);
         }
-        for (DatumName thing : due) {
-            scripts.abort(run -> thing(run).equals(thing) && run.verb() == Verb.ALIVE);
-            agent.deliver(new Event.Lost(thing.system(), thing.datum(), "its lease has ended"));
+        for (DatumName datum : due) {
+            scripts.abort(run -> datum(run).equals(datum) && run.verb() == Verb.ALIVE);
+            agent.deliver(new Event.Lost(datum.system(), datum.datum(), "its lease has ended"));
         }
         leases.lookLater();
     }

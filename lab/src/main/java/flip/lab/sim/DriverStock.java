@@ -54,9 +54,9 @@ final class DriverStock {
         forgetful = forgetsFailed;
     }
 
-    void add(DatumName thing) {
-        things.add(thing);
-        left.remove(thing);
+    void add(DatumName datum) {
+        things.add(datum);
+        left.remove(datum);
     }
 
     boolean isEmpty() {
@@ -68,28 +68,28 @@ final class DriverStock {
     }
 
     List<DatumName> ofSystems(Collection<String> systems) {
-        return things.stream().filter(thing -> systems.contains(thing.system())).toList();
+        return things.stream().filter(datum -> systems.contains(datum.system())).toList();
     }
 
     /** Forgets what was released. */
     void lookAround() {
         left.removeIf(this::isGone);
         things.removeIf(this::isGone);
-        for (DatumName thing : things()) {
-            if (forgetful && scripts.isFailing(thing)) {
-                things.remove(thing);
-                isLeft(thing);
+        for (DatumName datum : things()) {
+            if (forgetful && scripts.isFailing(datum)) {
+                things.remove(datum);
+                isLeft(datum);
             }
         }
     }
 
-    private boolean isGone(DatumName thing) {
-        return holds.of(server, thing).isEmpty();
+    private boolean isGone(DatumName datum) {
+        return holds.of(server, datum).isEmpty();
     }
 
     /** Everything is held until that time, which is longer than promised. */
     void isLate(long untilNanos) {
-        things.forEach(thing -> excuses.late(thing, untilNanos));
+        things.forEach(datum -> excuses.late(datum, untilNanos));
     }
 
     /** The agent pauses, so nobody releases what is left. A short pause does not count. */
@@ -124,13 +124,13 @@ final class DriverStock {
     }
 
     /** From now on, the thing is released only on request. */
-    private void isLeft(DatumName thing) {
-        left.add(thing);
+    private void isLeft(DatumName datum) {
+        left.add(datum);
         if (orphaned) {
-            excuses.begins(Hindrance.KILL, List.of(thing));
+            excuses.begins(Hindrance.KILL, List.of(datum));
         }
         if (agentStandsStill) {
-            excuses.begins(Hindrance.AGENT, List.of(thing));
+            excuses.begins(Hindrance.AGENT, List.of(datum));
         }
     }
 
@@ -146,16 +146,16 @@ final class DriverStock {
     }
 
     /** Releases a thing, in a few tries. Returns whether that succeeded. */
-    boolean givesBack(DatumName thing) {
+    boolean givesBack(DatumName datum) {
         for (int tries = 0; tries < TRIES; tries++) {
             if (random.nextDouble() >= failures) {
-                holds.end(server, thing);
-                things.remove(thing);
+                holds.end(server, datum);
+                things.remove(datum);
                 return true;
             }
         }
-        excuses.failed(thing);
-        isLeft(thing);
+        excuses.failed(datum);
+        isLeft(datum);
         return false;
     }
 }

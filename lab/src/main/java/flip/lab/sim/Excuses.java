@@ -47,23 +47,23 @@ final class Excuses {
 
     /** From now on, nobody can run {@code down} for these things. */
     void begins(Hindrance why, Collection<DatumName> things) {
-        things.forEach(thing -> holds.hinder(server, thing, why));
+        things.forEach(datum -> holds.hinder(server, datum, why));
     }
 
     /** The reason is gone. */
     void ends(Hindrance why, Collection<DatumName> things) {
-        things.forEach(thing -> holds.free(server, thing, why, now()));
+        things.forEach(datum -> holds.free(server, datum, why, now()));
         lookLater();
     }
 
     /** A {@code down} of that thing has failed. */
-    void failed(DatumName thing) {
-        holds.failsAt(server, thing, now());
+    void failed(DatumName datum) {
+        holds.failsAt(server, datum, now());
     }
 
     /** A {@code down} of that thing takes until then, which is too late. */
-    void late(DatumName thing, long untilNanos) {
-        holds.failsAt(server, thing, Duration.ofNanos(untilNanos));
+    void late(DatumName datum, long untilNanos) {
+        holds.failsAt(server, datum, Duration.ofNanos(untilNanos));
     }
 
     private Duration now() {

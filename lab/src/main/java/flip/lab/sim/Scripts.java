@@ -40,7 +40,7 @@ final class Scripts {
             this.end = end;
         }
 
-        DatumName thing() {
+        DatumName datum() {
             return new DatumName(run.system(), run.datum());
         }
     }
@@ -86,16 +86,16 @@ final class Scripts {
 
     /** Starts a run. */
     void run(Run run) {
-        DatumName thing = new DatumName(run.system(), run.datum());
+        DatumName datum = new DatumName(run.system(), run.datum());
         for (Work other : works.values()) {
-            if (other.thing().equals(thing)) {
+            if (other.datum().equals(datum)) {
                 throw new Violation(
                         "scripts",
                         server
                                 + " starts "
                                 + run.verb()
                                 + " of "
-                                + thing
+                                + datum
                                 + " while "
                                 + other.run.verb()
                                 + " still runs");
@@ -118,7 +118,7 @@ final class Scripts {
         }
         long at = simulation.nowNanos() + takes;
         if (!alive) {
-            isLowered(thing, at, end != End.SUCCESS || takes > habits.latestDownNanos());
+            isLowered(datum, at, end != End.SUCCESS || takes > habits.latestDownNanos());
         }
         Work work = new Work(run, simulation.nowNanos(), at, end);
         works.put(run.id(), work);
@@ -129,10 +129,10 @@ final class Scripts {
      * A {@code down} of that thing has begun, and ends then. The thing may be left from a killed
      * agent.
      */
-    private void isLowered(DatumName thing, long untilNanos, boolean badly) {
-        holds.free(server, thing, Hindrance.KILL, Duration.ofNanos(simulation.nowNanos()));
+    private void isLowered(DatumName datum, long untilNanos, boolean badly) {
+        holds.free(server, datum, Hindrance.KILL, Duration.ofNanos(simulation.nowNanos()));
         if (badly) {
-            holds.failsAt(server, thing, Duration.ofNanos(untilNanos));
+            holds.failsAt(server, datum, Duration.ofNanos(untilNanos));
         }
     }
 
@@ -152,15 +152,15 @@ final class Scripts {
         Duration took = Duration.ofNanos(simulation.nowNanos() - work.sinceNanos);
         if (work.run.verb() == Verb.DOWN) {
             if (work.end == End.SUCCESS) {
-                holds.end(server, work.thing());
-                failingSince.remove(work.thing());
+                holds.end(server, work.datum());
+                failingSince.remove(work.datum());
             } else {
-                failingSince.putIfAbsent(work.thing(), simulation.nowNanos());
-                holds.failsAt(server, work.thing(), Duration.ofNanos(simulation.nowNanos()));
+                failingSince.putIfAbsent(work.datum(), simulation.nowNanos());
+                holds.failsAt(server, work.datum(), Duration.ofNanos(simulation.nowNanos()));
             }
         }
         if (work.end == End.SUCCESS && work.run.verb() == Verb.ALIVE) {
-            raised.accept(work.thing());
+            raised.accept(work.datum());
         }
         RunOutcome runOutcome =
                 switch (work.end) {
@@ -257,8 +257,8 @@ final class Scripts {
     }
 
     /** Whether the last {@code down} of that thing failed. */
-    boolean isFailing(DatumName thing) {
-        return failingSince.containsKey(thing);
+    boolean isFailing(DatumName datum) {
+        return failingSince.containsKey(datum);
     }
 
     /** Number of started runs. */

@@ -28,13 +28,13 @@ final class SharedSegment {
     private boolean shared = true;
 
     /** Claim of a rival, as one listener hears it. */
-    private record Heard(ServerId listener, String rival, DatumName thing)
+    private record Heard(ServerId listener, String rival, DatumName datum)
             implements Comparable<Heard> {
         @Override
         public int compareTo(Heard other) {
             int byListener = listener.compareTo(other.listener);
             int byRival = byListener != 0 ? byListener : rival.compareTo(other.rival);
-            return byRival != 0 ? byRival : thing.compareTo(other.thing);
+            return byRival != 0 ? byRival : datum.compareTo(other.datum);
         }
     }
 
@@ -56,7 +56,7 @@ final class SharedSegment {
     }
 
     /** The server claims that thing. */
-    void announce(ServerId where, DatumName thing) {
+    void announce(ServerId where, DatumName datum) {
         for (ServerId listener : cluster.servers()) {
             if (!listener.equals(where) && random.nextInt(10) != 0) {
                 long delay = random.nextLong(random.nextInt(20) == 0 ? LATEST_NANOS : USUAL_NANOS);
@@ -64,7 +64,7 @@ final class SharedSegment {
                         delay,
                         () -> {
                             if (shared || !cluster.network().isCut(where, listener)) {
-                                hears(listener, where.value(), thing);
+                                hears(listener, where.value(), datum);
                             }
                         });
             }
@@ -72,26 +72,26 @@ final class SharedSegment {
     }
 
     /** A foreign host claims that thing. */
-    void forge(ServerId listener, DatumName thing) {
-        hears(listener, "somebody", thing);
+    void forge(ServerId listener, DatumName datum) {
+        hears(listener, "somebody", datum);
     }
 
-    private void hears(ServerId listener, String rival, DatumName thing) {
-        Heard heard = new Heard(listener, rival, thing);
+    private void hears(ServerId listener, String rival, DatumName datum) {
+        Heard heard = new Heard(listener, rival, datum);
         Long last = toldAt.get(heard);
         if (last != null && simulation.nowNanos() - last < TOLD_NANOS) {
             return;
         }
         toldAt.put(heard, simulation.nowNanos());
-        cluster.holds().contest(listener, thing);
+        cluster.holds().contest(listener, datum);
         SimHost host = cluster.host(listener);
-        Event claim = new Event.Contested(thing.system(), thing.datum(), rival);
+        Event claim = new Event.Contested(datum.system(), datum.datum(), rival);
         host.looksAtClocks(); // Whoever slept has no lease, and sees that first.
         Optional<NodeStatus> before = host.status();
         host.deliver(claim);
         Optional<NodeStatus> after = host.status();
         if (before.isPresent() && after.isPresent() && !host.isPaused()) {
-            checks.contested(listener, thing, before.get(), after.get());
+            checks.contested(listener, datum, before.get(), after.get());
         }
     }
 }

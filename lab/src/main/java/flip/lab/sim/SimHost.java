@@ -314,8 +314,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         deliver(event);
     }
 
-    private void announce(DatumName thing) {
-        surroundings.announce(id, thing);
+    private void announce(DatumName datum) {
+        surroundings.announce(id, datum);
     }
 
     @Override

@@ -22,7 +22,7 @@ interface Surroundings {
     void send(ServerId from, ServerId to, Message message);
 
     /** Tells everybody on the segment that a server claims that thing. */
-    void announce(ServerId where, DatumName thing);
+    void announce(ServerId where, DatumName datum);
 
     /** Lease of a driver for that system, if its agent renews it now. */
     DriverLease leaseOf(String system, Moment now, Moment quorumLease);

@@ -58,9 +58,9 @@ final class Witness {
     /** A run begins, for a node with that status. */
     void begun(Run run, NodeStatus status) {
         if (run.verb() == Verb.ALIVE) {
-            DatumName thing = new DatumName(run.system(), run.datum());
+            DatumName datum = new DatumName(run.system(), run.datum());
             boolean driven = run.tool() instanceof Tool.Driver;
-            holds.begin(id, thing, status.incarnation(), driven);
+            holds.begin(id, datum, status.incarnation(), driven);
         }
         checks.running(id, run, status);
     }

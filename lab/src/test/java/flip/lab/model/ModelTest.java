@@ -50,7 +50,7 @@ class ModelTest {
     @ParameterizedTest
     @ValueSource(strings = {"Forming", "Lost"})
     void oneClusterForms(String instance) throws Exception {
-        Tlc.Verdict verdict = check("Genesis", instance, "");
+        Tlc.Verdict verdict = check("Formation", instance, "");
 
         assertThat(verdict.violated()).as(verdict.output()).isEmpty();
         assertThat(verdict.isComplete()).as(verdict.output()).isTrue();
@@ -59,7 +59,7 @@ class ModelTest {
     /** The control of "all voters must be there": with a quorum of the file, two clusters form. */
     @Test
     void twoFormWhereAQuorumOfTheFileIsEnough() throws Exception {
-        Tlc.Verdict verdict = check("Genesis", "Lost", "all");
+        Tlc.Verdict verdict = check("Formation", "Lost", "all");
 
         assertThat(verdict.violated()).as(verdict.output()).contains("OneCluster");
     }

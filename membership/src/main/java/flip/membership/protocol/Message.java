@@ -127,19 +127,19 @@ public record Message(Header header, Body body) {
      *
      * @param recovery recovery order of the operator
      * @param configVersion version and digest of the configuration that the new cluster will have
-     * @param binding whether the receiver must follow the order; false while it is only asked
+     * @param ordered whether the receiver must follow the order; false while it is only asked
      */
     public record RecoveryAsked(
-            RecoveryOrder recovery, ConfigVersion configVersion, boolean binding) implements Body {}
+            RecoveryOrder recovery, ConfigVersion configVersion, boolean ordered) implements Body {}
 
     /**
      * Answers a recovery order.
      *
      * @param orderDigest digest of the recovery order
-     * @param binding whether the receiver was told to follow
+     * @param ordered whether the receiver was told to follow
      * @param refusal reason for a refusal; empty when the sender agrees, or follows
      */
-    public record RecoveryAnswered(long orderDigest, boolean binding, String refusal)
+    public record RecoveryAnswered(long orderDigest, boolean ordered, String refusal)
             implements Body {
         /** Longest reason in bytes of UTF-8; every reason in the code is shorter. */
         public static final int LONGEST_REFUSAL = 512;

@@ -134,10 +134,10 @@ final class MessageCodec {
         } else if (body instanceof Message.RecoveryAsked asked) {
             RecoveryCodec.write(out, asked.recovery());
             ViewCodec.writeConfigVersion(out, asked.configVersion());
-            out.flag(asked.binding());
+            out.flag(asked.ordered());
         } else if (body instanceof Message.RecoveryAnswered answered) {
             out.fixed(answered.orderDigest());
-            out.flag(answered.binding());
+            out.flag(answered.ordered());
             out.text(answered.refusal(), Message.RecoveryAnswered.LONGEST_REFUSAL);
         }
     }
@@ -167,11 +167,11 @@ final class MessageCodec {
                     new Message.RecoveryAsked(
                             RecoveryCodec.read(in),
                             ViewCodec.readConfigVersion(in),
-                            in.flag("whether the order is binding"));
+                            in.flag("whether the order must be followed"));
             case RECOVERY_ANSWERED ->
                     new Message.RecoveryAnswered(
                             in.fixed("the digest of the recovery order"),
-                            in.flag("whether the order was binding"),
+                            in.flag("whether the order had to be followed"),
                             in.text("a refusal", Message.RecoveryAnswered.LONGEST_REFUSAL));
             default -> new Message.Unknown(kind);
         };

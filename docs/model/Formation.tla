@@ -1,4 +1,4 @@
------------------------------- MODULE Genesis ------------------------------
+------------------------------ MODULE Formation ----------------------------
 (***************************************************************************)
 (* How a cluster forms by itself, and why all of its voters must be there  *)
 (* (docs/design.md, "Start, stop, loss of a disk").                        *)
