@@ -17,7 +17,7 @@ import java.util.Map;
  * @param warnings what the operator should know although all works
  * @param phase sweeping, running, leaving or ended
  * @param identity random number of the server with its disk
- * @param incarnation number of the run of that identity
+ * @param incarnation number of the life of that identity
  * @param clusterId id of the cluster; zeros before the cluster is formed
  * @param generation of the voters
  * @param epoch of the view in force here
