@@ -29,6 +29,7 @@ final class LocalIncarnation {
     private long number;
     private long settled = -1;
     private boolean mature;
+    private boolean needed;
     private boolean leaving;
     private Moment departBy = Moment.FOREVER;
 
@@ -110,7 +111,13 @@ final class LocalIncarnation {
     }
 
     private Moment matureAt() {
-        return Moment.later(startedAt.plus(self.timing().mature()), exclusionsKnownAt);
+        return Moment.later(
+                needed ? startedAt : startedAt.plus(self.timing().mature()), exclusionsKnownAt);
+    }
+
+    /** Notes that nobody else can have some data, so that {@code mature} does not count. */
+    void needed() {
+        needed = true;
     }
 
     /**

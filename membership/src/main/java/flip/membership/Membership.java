@@ -135,9 +135,7 @@ public final class Membership {
     /** Does what is due. The moment {@link #wakeAt} has come. */
     public List<Effect> tick(Moment now) {
         Effects effects = begin(now);
-        if (local.isMature(now)) {
-            markMature(now, effects);
-        }
+        markMature(now, effects);
         if (prober.isPeriodDue(now)) {
             dispatcher.grantSelf(now);
             messageBuilder.problems().update(now);
@@ -221,11 +219,12 @@ public final class Membership {
 
     /** Notes that this server need not wait for {@code mature}: nobody else can have its data. */
     public List<Effect> needed(Moment now) {
+        local.needed();
         return step(now, effects -> markMature(now, effects));
     }
 
     private void markMature(Moment now, Effects effects) {
-        if (local.markMature()) {
+        if (local.isMature(now) && local.markMature()) {
             prober.tell(now, effects);
         }
     }

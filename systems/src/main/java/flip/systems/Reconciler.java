@@ -240,7 +240,11 @@ final class Reconciler {
                 actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
             }
             if (wantedExclusions.update(now, swept)) {
-                actions.add(new Action.Exclude(wantedExclusions.latest()));
+                // Before the next incarnation begins, which must know its exclusions.
+                int released = actions.indexOf(new Action.ReportReleased());
+                actions.add(
+                        released < 0 ? actions.size() : released,
+                        new Action.Exclude(wantedExclusions.latest()));
             }
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             Moment wakeAt = pendingGroups.wakeAt(now);

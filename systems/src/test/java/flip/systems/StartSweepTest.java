@@ -84,7 +84,7 @@ class StartSweepTest {
         assertThat(stage.reconcile()).as("its former life may still be up").isEmpty();
 
         stage.installs(view(6, two, "b"), two);
-        assertThat(stage.reconcile()).containsExactly("release", "exclude [1]");
+        assertThat(stage.reconcile()).containsExactly("exclude [1]", "release");
         stage.startsIncarnation(1);
         assertThat(stage.reconcile()).containsExactly("settle 6");
 
