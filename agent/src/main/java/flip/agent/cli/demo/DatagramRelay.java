@@ -108,7 +108,6 @@ final class DatagramRelay implements DemoNetwork {
         JsonObject systems = configuration.getAsJsonObject("cluster").getAsJsonObject("system");
         JsonObject system = systems.getAsJsonObject("ip");
         system.remove("driver");
-        system.remove("kernel_lease");
         system.addProperty("alive", PRINT);
         system.addProperty("down", PRINT);
     }

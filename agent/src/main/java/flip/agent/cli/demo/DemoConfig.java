@@ -39,6 +39,9 @@ final class DemoConfig {
         NewCluster cluster =
                 new NewCluster(servers.buildOrThrow(), true, PORT, addresses, INTERFACE);
         root = JsonParser.parseString(cluster.toJson(SharedSecrets.random())).getAsJsonObject();
+        // The demo must run on a host without nftables.
+        JsonObject systems = root.getAsJsonObject("cluster").getAsJsonObject("system");
+        systems.getAsJsonObject("ip").remove("kernel_lease");
         network.adapt(root);
     }
 
