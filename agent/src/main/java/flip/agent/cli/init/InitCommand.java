@@ -6,6 +6,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.net.InetAddresses;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
@@ -122,6 +123,9 @@ public final class InitCommand implements Callable<Integer> {
                             + " is there already, and stays as it is: name another file with -o,"
                             + " or replace this one, and its key, with --force");
         }
+        if (Files.isDirectory(target)) {
+            throw refused(target + " is a folder: name a file with -o");
+        }
         NewCluster cluster;
         try {
             Files.delete(draft(target)); // Where nothing can be written, nothing is asked.
@@ -200,7 +204,7 @@ public final class InitCommand implements Callable<Integer> {
                         device,
                         typed,
                         "Which network interface has these addresses, as in eth0?",
-                        words -> checked(all, moving, words.get(0)));
+                        words -> checked(all, moving, String.join(" ", words)));
         return checked(all, moving, name.get(0));
     }
 
@@ -271,6 +275,14 @@ public final class InitCommand implements Callable<Integer> {
                 ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true).problems()) {
             if (problem.isError()) {
                 throw refused(problem.what());
+            }
+        }
+        if (!device.matches("[^\\s/:,]{0,15}")) {
+            throw refused(device + " is no network interface: `ip link` lists them, as in eth0");
+        }
+        for (String address : addresses) {
+            if (InetAddresses.forString(address.split("/", 2)[0]).isLoopbackAddress()) {
+                throw refused(address + " cannot move between servers: name one of their network");
             }
         }
         return cluster;

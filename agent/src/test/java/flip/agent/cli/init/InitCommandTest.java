@@ -211,6 +211,9 @@ class InitCommandTest {
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address web | is not an IPv4 or IPv6 address",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5/33 | is not a prefix length",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5,10.0.0.5/24 | is the same",
+                "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 127.0.0.2 | cannot move",
+                "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --interface e:1 | no network",
+                "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --interface e,f | no network",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --port 0 | 1 to 65535, not 0"
             })
     void badInputIsRefusedInOneSentence(String line, String sentence) {
@@ -228,5 +231,12 @@ class InitCommandTest {
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.failure()).contains("cannot be written", "-o");
         assertThat(ended.out()).isEmpty();
+    }
+
+    @Test
+    void aFolderIsNotReplaced() {
+        Ended ended = init("--force -o " + folder, Optional.of(""));
+
+        assertThat(ended.failure()).contains("is a folder");
     }
 }
