@@ -19,6 +19,7 @@ import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.json.Problem;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
 import java.io.PrintWriter;
 import java.net.SocketException;
 import java.nio.file.Path;
@@ -104,11 +105,11 @@ public final class DoctorCommand implements Callable<Integer> {
                 settings.catalog().systems().values().stream()
                         .filter(spec -> spec.servers().contains(settings.self()))
                         .toList();
-        List<SystemSpec> addresses = systems.stream().filter(WatchedAddresses::isByTool).toList();
+        List<SystemSpec> addresses = systems.stream().filter(DoctorCommand::usesOurTools).toList();
         findings.addAll(new HostCheck(addresses, path()).findings());
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
-            findings.addAll(NeighboursCheck.findings(addresses));
+            findings.addAll(NeighboursCheck.findings(systems));
         }
         findings.addAll(new MembersCheck(settings, agent).findings());
         findings.add(
@@ -118,6 +119,10 @@ public final class DoctorCommand implements Callable<Integer> {
                         .finding());
         findings.add(new ServiceCheck(agent).finding());
         return findings;
+    }
+
+    private static boolean usesOurTools(SystemSpec spec) {
+        return WatchedAddresses.isByTool(spec) || spec.tool().name(Verb.DOWN).contains("ip_down");
     }
 
     /** The status of the agent that runs here, from any of the sockets that it may have. */

@@ -77,7 +77,7 @@ final class HostCheck {
                 program(
                         "ip",
                         hasDriver || !isThere("ifconfig"),
-                        hasDriver ? "ip_driver does not start" : "no address can be changed",
+                        hasDriver ? "ip_driver does not start" : "the scripts need it, or ifconfig",
                         "iproute2"),
                 program(
                         "perl",
