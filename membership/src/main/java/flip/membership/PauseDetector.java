@@ -5,8 +5,8 @@ import flip.membership.protocol.Moment;
 import java.time.Duration;
 
 /**
- * Takes off the silence of the members what this server itself caused: its pauses, and the time
- * without a quorum. A server that is late itself may not suspect others (Lifeguard §IV.A).
+ * Keeps this server's own pauses, and its time without a quorum, from counting as silence of the
+ * members. A server that is late itself may not suspect others (Lifeguard §IV.A).
  */
 final class PauseDetector {
     private final LocalServer self;
