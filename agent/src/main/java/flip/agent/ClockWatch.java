@@ -4,19 +4,23 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Thread that notices a jump of the time of day while no event comes. The host may have slept, and
- * others may have taken over. The event loop could look by itself, at four times the cost.
+ * Thread that notices when the time of day jumps past the end of the lease while no event comes.
+ * The host may have slept, and others may have taken over. The thread waits for a time of day, so
+ * the kernel wakes it with the jump.
  */
 final class ClockWatch implements AutoCloseable {
     /** Two readings differ by up to a millisecond, because the time of day is rounded. */
-    private static final long NOISE_NANOS = 2_000_000;
+    private static final long NOISE_MILLIS = 2;
 
     private final AgentClock clock;
     private final Runnable jumped;
     private final Thread thread = new Thread(this::watch, "flip-clock");
 
-    /** Time between two looks; 0 while nobody has to look. */
-    private volatile long periodNanos;
+    /** Time of day at which the lease ends. */
+    private volatile long leaseEndMillis;
+
+    /** Time of day that the thread waits for. */
+    private volatile long wakeMillis = Long.MAX_VALUE;
 
     /** Only on the thread. */
     private long leadNanos;
@@ -34,10 +38,10 @@ final class ClockWatch implements AutoCloseable {
         thread.start();
     }
 
-    /** Sets the time between two looks. With zero, the thread rests. */
-    void lookEvery(Duration period) {
-        if (period.toNanos() != periodNanos) {
-            periodNanos = period.toNanos();
+    /** Has the thread look no later than at the end of a lease of which so much is left. */
+    void lookWithin(Duration left) {
+        leaseEndMillis = System.currentTimeMillis() + left.toMillis();
+        if (!left.isNegative() && leaseEndMillis + NOISE_MILLIS < wakeMillis) {
             LockSupport.unpark(thread);
         }
     }
@@ -49,13 +53,20 @@ final class ClockWatch implements AutoCloseable {
     }
 
     private void look() {
+        wakeMillis = Long.MAX_VALUE; // First, so that no new lease is missed.
+        long end = leaseEndMillis;
+        boolean isAhead = end > System.currentTimeMillis();
         long before = leadNanos;
         leadNanos = clock.wallLeadNanos();
-        if (leadNanos - before > NOISE_NANOS) {
+        if (leadNanos - before > NOISE_MILLIS * 1_000_000) {
             jumped.run();
         }
-        long period = periodNanos;
-        LockSupport.parkNanos(period == 0 ? Long.MAX_VALUE : period);
+        if (isAhead) {
+            wakeMillis = end;
+            LockSupport.parkUntil(end);
+        } else {
+            LockSupport.park();
+        }
     }
 
     @Override

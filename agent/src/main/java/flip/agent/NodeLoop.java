@@ -264,7 +264,9 @@ final class NodeLoop implements World {
 
     private void wake() {
         if (!over) {
-            clockWatch.lookEvery(node.isAnythingHeld() ? mostAhead() : Duration.ZERO);
+            if (node.isAnythingHeld()) {
+                clockWatch.lookWithin(leaseLeft.get());
+            }
             timer.set(Moment.earlier(node.wakeAt(), driverAdapter.wakeAt()));
         }
     }

@@ -14,14 +14,16 @@ class ClockWatchTest {
     private final AgentClock clock = new AgentClock(() -> 0, wallNanos::get, Path.of("/dev/null"));
 
     @Test
-    void eachJumpIsReportedOnceWithoutAnyEvent() {
+    void eachJumpIsReportedOnceByTheEndOfTheLease() {
         try (ClockWatch watch = new ClockWatch(clock, jumps::incrementAndGet)) {
-            watch.lookEvery(Duration.ofMillis(1));
+            watch.lookWithin(Duration.ofDays(1));
 
             wallNanos.addAndGet(Duration.ofMillis(21).toNanos());
+            watch.lookWithin(Duration.ofMillis(20));
             await().until(() -> jumps.get() == 1);
-            wallNanos.addAndGet(Duration.ofHours(1).toNanos());
 
+            wallNanos.addAndGet(Duration.ofHours(1).toNanos());
+            watch.lookWithin(Duration.ofMillis(20));
             await().until(() -> jumps.get() == 2);
         }
     }
