@@ -67,6 +67,14 @@ sub listen {
 
 sub sockets { return map { $_->{socket} } $_[0]{news} // () }
 
+# Whether reports wait to be read.
+sub has_news {
+    my ($self) = @_;
+    my $sockets = '';
+    vec($sockets, fileno $_, 1) = 1 for $self->sockets;
+    return select($sockets, undef, undef, 0) > 0;
+}
+
 # Whether the kernel reported that a held place went, or that a lost one came back. A change of the host's own network counts
 # only on interfaces where it matters. Reports cost no waiting. To list the addresses takes a lock, which a change of an
 # interface may hold for seconds. The functions find the held place for a key, and say whether an interface matters.

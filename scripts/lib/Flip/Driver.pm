@@ -41,9 +41,9 @@ sub run {
     my $fine = eval {
         $lines->write_on;
         while (!$lines->{closed} && !$gone) {
-            $lines->wait($self->seconds_to_wait, $holdings->sockets);
+            my $news = $lines->wait($self->seconds_to_wait, $holdings->sockets);
             $self->hear($lines->received) unless $lines->{closed};
-            $gone = $self->look_at_clock unless $lines->{closed};
+            $gone = $self->look_at_clock($news) unless $lines->{closed};
             $lines->write_on;
         }
         1;
@@ -201,7 +201,7 @@ sub listen_on {
 
 # Does everything that is due. Returns whether the last will was sent: then the driver must exit.
 sub look_at_clock {
-    my ($self) = @_;
+    my ($self, $news) = @_;
     my $holdings = $self->{holdings};
     my $now = Flip::Clock::now();
     my $until = $holdings->{until};
@@ -217,7 +217,7 @@ sub look_at_clock {
         $self->last_will;
         return 1;
     }
-    $self->{look_at} = $now + SOON if $holdings->changed && $self->{look_at} > $now + SOON;
+    $self->{look_at} = $now + SOON if $news && $holdings->changed && $self->{look_at} > $now + SOON;
     if ($self->{look_at} <= $now) {
         $self->{lines}->say('lost', map { Flip::Lines::encoded($_) } @$_{qw(system datum)}) for $holdings->lost;
         $self->look_later($now);

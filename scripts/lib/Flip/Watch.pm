@@ -13,7 +13,9 @@ use Flip::Route;
 
 use constant {
     VERSION => 1,
-    LOOK_PERIOD => 2500,   # Most milliseconds between two looks at the interfaces and their addresses.
+    LOOK_PERIOD => 5500,   # Most milliseconds between two looks at the interfaces and their addresses.
+    ROUTE_PERIOD => 2500,  # The same, while routes come with an address.
+    LISTEN_PAUSE => 20,    # Milliseconds between two readings of packets. So a flood cannot fill a processor.
     SOON => 100,           # Milliseconds until the first look at a new address.
     GONE_AFTER => 2000,    # Milliseconds for which an address must be missing before it counts as gone.
     OWN_PERIOD => 50,      # Milliseconds for which the list of this host's hardware addresses is kept.
@@ -31,7 +33,7 @@ sub new {
     my $self = bless {
         lines => $lines, addresses => Flip::Addresses->new, links => Flip::Netlink->new(Flip::Netlink::ROUTE),
         places => {}, questions => {}, by_address => {}, ears => {}, deaf => {},
-        look_at => 0, own => {}, own_until => 0, leave_until => 0,
+        look_at => 0, own => {}, own_until => 0, leave_until => 0, asked => 1, listen_at => 0,
     }, $class;
     $self->{addresses}->listen;
     # If that fails, the agent looks by itself now and then.
@@ -48,26 +50,36 @@ sub run {
     $lines->write_on;
     while (!$lines->{closed}) {
         my @changes = $self->{changes} // ();
-        my @sockets = (map({ $_->{socket} } @changes), map { $_->sockets } values %{$self->{ears}});
+        my @sockets = (map({ $_->{socket} } @changes), $self->sockets);
         my $news = $lines->wait(scalar $self->seconds_to_wait, @sockets);
         $lines->say('links') if $news && map { $_->heard } @changes;
         $self->hear($_) for $lines->received;
         last if $lines->{closed};
-        $self->listen if $news || %{$self->{questions}}; # An answer may have come meanwhile.
         my $now = Flip::Clock::now();
+        $self->{listen_at} = 0 if $self->{listen_at} <= $now;
+        $self->listen($now) if $news || %{$self->{questions}}; # An answer may have come meanwhile.
+        $self->{look_at} = $now + SOON if $news && $self->{look_at} > $now + SOON && $self->{addresses}->has_news;
         $self->look($now) if $self->{look_at} <= $now;
-        $self->{announcements}->due($now);
+        $self->announce_due($now);
         $self->ask_on($now);
         $lines->write_on;
     }
     return 0;
 }
 
+# The sockets to wait for. Reports of addresses are read at the next look, and a flood of packets after a pause.
+sub sockets {
+    my ($self) = @_;
+    my $is_look_far = %{$self->{places}} && $self->{look_at} > Flip::Clock::now() + SOON;
+    return ($is_look_far ? $self->{addresses}->sockets : (), $self->{listen_at} ? () : map { $_->sockets } values %{$self->{ears}});
+}
+
 sub seconds_to_wait {
     my ($self) = @_;
     return unless %{$self->{places}};
     my @questions = map { @$_{qw(next_at free_at)} } values %{$self->{questions}};
-    my ($first) = sort { $a <=> $b } $self->{look_at}, $self->{announcements}->due_at // (), @questions;
+    my @announcement = $self->{asked} ? () : $self->{announcements}->due_at // ();
+    my ($first) = sort { $a <=> $b } $self->{look_at}, $self->{listen_at} || (), @announcement, @questions;
     my $left = $first - Flip::Clock::now();
     return $left > 0 ? $left / 1000 : 0;
 }
@@ -92,9 +104,8 @@ sub hear {
         my $place = $self->{places}{named($1, $2)};
         $self->{announcements}->announce({%$place, defended => 1}) if $place;
     } elsif ($line =~ /^renew (\d{1,9})$/ && $1 <= LONGEST_LEAVE) {
-        my $regained = $self->{leave_until} <= $now;
         $self->{leave_until} = $now + $1;
-        $self->announce_all($now) if $regained;
+        $self->{asked} = 0;
     } elsif ($line eq 'announce') {
         $self->announce_all($now);
     } elsif ($line eq 'echo') {
@@ -169,6 +180,15 @@ sub unwatch {
     delete $self->{$_}{$interface} for qw(by_address ears deaf);
 }
 
+# Announces what is due. Without a lease that waits, and the agent is asked for one.
+sub announce_due {
+    my ($self, $now) = @_;
+    return if $self->{asked} || ($self->{announcements}->due_at // return) > $now;
+    return $self->{announcements}->due($now) if $self->{leave_until} > $now;
+    $self->{lines}->say('lease');
+    $self->{asked} = 1;
+}
+
 sub announce_all {
     my ($self, $now) = @_;
     $self->{announcements}->again($now, map { $self->{places}{$_} } sort keys %{$self->{places}});
@@ -184,7 +204,8 @@ sub may_announce {
 
 # Reads what other hosts sent.
 sub listen {
-    my ($self) = @_;
+    my ($self, $now) = @_;
+    $self->{listen_at} = $now + LISTEN_PAUSE;
     for my $interface (keys %{$self->{ears}}) {
         my @heard = eval { $self->{ears}{$interface}->heard };
         $self->is_deaf($interface, $@) if $@;
@@ -243,14 +264,15 @@ sub look {
         $self->open_ear($interface);
     }
     $self->miss($now) if %{$self->{places}};
-    $self->put_back_routes;
+    $self->put_back_routes($now);
 }
 
 # Adds the routes that come with the addresses here, if they are gone. The kernel deletes them while an interface is down. If
 # one cannot be added, whoever acquires the address says why.
 sub put_back_routes {
-    my ($self) = @_;
+    my ($self, $now) = @_;
     my @with_routes = grep { $_->{seen} && @{$_->{routes}} } values %{$self->{places}} or return;
+    $self->{look_at} = $now + ROUTE_PERIOD if $self->{look_at} > $now + ROUTE_PERIOD;
     for my $each ($self->{addresses}->change_routes(Flip::Route::NEW, @with_routes)) {
         my ($place, $route, $error) = @$each;
         warn "ip_watch: the route \"$route->{text}\" of $place->{address} was gone, and is back\n" if !$error;

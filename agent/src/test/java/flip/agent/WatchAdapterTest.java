@@ -173,15 +173,9 @@ class WatchAdapterTest {
         watchAdapter.begins(run(Verb.ALIVE, "10.0.0.1", ETH0));
         lease = new Moment(nanos).plus(Duration.ofMillis(1200));
         watchAdapter.renew();
-        nanos += Duration.ofMillis(400).toNanos();
-        watchAdapter.renew();
-        lease = lease.plus(Duration.ofMillis(10));
-        watchAdapter.renew();
-        lease = lease.plus(Duration.ofMillis(500));
-        watchAdapter.renew();
         nanos += Duration.ofSeconds(5).toNanos();
         watchAdapter.renew();
 
-        assertThat(heard()).endsWith("unwatch ip 10.0.0.99", "renew 1200", "renew 1310");
+        assertThat(heard()).endsWith("unwatch ip 10.0.0.99", "renew 1200");
     }
 }

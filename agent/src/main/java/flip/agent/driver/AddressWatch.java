@@ -26,10 +26,10 @@ public final class AddressWatch implements AutoCloseable {
     private static final Duration HELLO_LIMIT = Duration.ofSeconds(5);
 
     /** Longest pause between two looks whether the watch answers. */
-    private static final Duration LOOK = Duration.ofMillis(2200);
+    private static final Duration LOOK = Duration.ofSeconds(5);
 
     /** Most looks without any new line before the watch counts as hung. */
-    private static final int LOOKS = 5;
+    private static final int LOOKS = 2;
 
     /** Time until the next look while no watch runs. */
     private static final Duration IDLE = Duration.ofHours(1);
@@ -56,6 +56,7 @@ public final class AddressWatch implements AutoCloseable {
     private Runnable linksChange = () -> {};
     private boolean wanted;
     private boolean ready;
+    private boolean isLeaseAsked;
 
     /** End of the permission to announce. Empty before it is known. */
     private Optional<Long> leaseUntilNanos = Optional.empty();
@@ -168,12 +169,22 @@ public final class AddressWatch implements AutoCloseable {
         change(
                 () -> {
                     long now = System.nanoTime();
+                    boolean isBack = leaseUntilNanos.filter(until -> until - now <= 0).isPresent();
                     leaseUntilNanos = Optional.of(now + length.toNanos());
-                    tell("renew " + length.toMillis());
-                    if (lookNanos - now < look.toNanos() / 4) {
-                        lookNanos = now; // The watch wakes anyway.
+                    tellLease(now);
+                    if (isBack) {
+                        tell("announce");
                     }
                 });
+    }
+
+    /** Answers the question for the lease, once there is one. Each renewal would wake the watch. */
+    private void tellLease(long nowNanos) {
+        long leftMillis = (leaseUntilNanos.orElse(nowNanos) - nowNanos) / 1_000_000;
+        if (isLeaseAsked && leftMillis > 0) {
+            isLeaseAsked = false;
+            tell("renew " + leftMillis);
+        }
     }
 
     /** Returns why the watch does not run although it should. Empty when it runs. */
@@ -231,10 +242,8 @@ public final class AddressWatch implements AutoCloseable {
             trouble = Optional.empty();
             misses = 0;
             lookNanos = nowNanos + look.toNanos();
-            leaseUntilNanos
-                    .map(until -> Duration.ofNanos(until - nowNanos).toMillis())
-                    .filter(left -> left > 0)
-                    .ifPresent(left -> tell("renew " + left));
+            isLeaseAsked = true;
+            tellLease(nowNanos);
             linksChange.run(); // Nobody saw what happened before.
             watched.values().forEach(AddressWatch.this::tell);
             questions.values().forEach(question -> tell(question.line()));
@@ -256,6 +265,9 @@ public final class AddressWatch implements AutoCloseable {
                             new Event.Lost(
                                     gone.system(), gone.datum(), "somebody else removed it"));
                 }
+            } else if (message instanceof DriverMessage.Lease) {
+                isLeaseAsked = true;
+                tellLease(nowNanos);
             } else if (message instanceof DriverMessage.Links) {
                 linksChange.run();
             } else if (message instanceof DriverMessage.Deaf deaf) {

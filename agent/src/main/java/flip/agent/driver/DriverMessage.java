@@ -72,6 +72,9 @@ sealed interface DriverMessage {
     /** An interface came, went, or was changed. */
     record Links() implements DriverMessage {}
 
+    /** The watch has something to announce, and asks for how long it may. */
+    record Lease() implements DriverMessage {}
+
     /** Answer of the watch to a look. */
     record Echo() implements DriverMessage {}
 
@@ -98,6 +101,7 @@ sealed interface DriverMessage {
                                             Verdict.valueOf(Ascii.toUpperCase(line.group(2))),
                                             rest(line, 3))),
                     Syntax.of("echo", line -> new Echo()),
+                    Syntax.of("lease", line -> new Lease()),
                     Syntax.of("links", line -> new Links()),
                     Syntax.of(
                             "hello (\\d{1,9})(?: (.*))?",

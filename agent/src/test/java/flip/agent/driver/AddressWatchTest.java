@@ -277,4 +277,17 @@ class AddressWatchTest {
             await().atMost(PATIENCE).until(() -> watch.trouble().isEmpty());
         }
     }
+
+    @Test
+    void aRenewalIsPassedOnOnlyWhenTheWatchAsks() {
+        runs();
+        fake.watch.renew(Duration.ofSeconds(100));
+        fake.watch.renew(Duration.ofSeconds(900));
+
+        fake.watch.defend("ip", "10.0.0.3"); // It asks.
+
+        fake.awaitHeard(lines -> lines.size() == 4);
+        assertThat(fake.heard()).containsSequence("renew 100000", "defend ip 10.0.0.3");
+        assertThat(fake.heard().get(3)).matches("renew 8\\d{5}");
+    }
 }

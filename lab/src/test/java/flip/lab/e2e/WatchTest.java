@@ -252,7 +252,7 @@ class WatchTest {
         assertThat(announcement(held, A_WHILE)).as("once").isEmpty();
 
         watch.say("announce");
-        awaitHeard(watch);
+        assertThat(watch.next()).isEqualTo("lease");
         assertThat(announcement(held, A_WHILE)).as("leave is over").isEmpty();
 
         watch.say("renew 60000");
