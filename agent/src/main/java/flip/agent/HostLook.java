@@ -30,6 +30,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -45,6 +46,9 @@ final class HostLook implements AutoCloseable {
 
     /** Pause before another look at what is missing: it may only be restarting. */
     private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
+
+    /** Looks in a row that leave out what only the status shows, while nobody asks for that. */
+    private static final int SKIPPED_LOOKS = 2;
 
     private static final String UNREADABLE = "the addresses of this host cannot be listed: {}";
     private static final Logger log = LoggerFactory.getLogger(HostLook.class);
@@ -78,8 +82,10 @@ final class HostLook implements AutoCloseable {
     private final Function<String, Optional<String>> whyNotRun;
 
     /** Look at the scripts and drivers. A file system that hangs must not hold up the others. */
-    private CompletableFuture<ImmutableList<String>> tools =
-            CompletableFuture.completedFuture(ImmutableList.of());
+    private Future<?> tools = CompletableFuture.completedFuture(null);
+
+    private volatile ImmutableList<String> toolProblems = ImmutableList.of();
+    private final AtomicInteger looksToSkip = new AtomicInteger();
 
     private volatile Catalog catalog;
 
@@ -153,7 +159,12 @@ final class HostLook implements AutoCloseable {
 
     /** Sentences about the systems that this host cannot hold, and about its addresses. */
     List<String> troubles() {
-        return ImmutableList.<String>builder().addAll(lacking.values()).addAll(problems).build();
+        looksToSkip.set(0);
+        return ImmutableList.<String>builder()
+                .addAll(lacking.values())
+                .addAll(problems)
+                .addAll(toolProblems)
+                .build();
     }
 
     /**
@@ -194,12 +205,11 @@ final class HostLook implements AutoCloseable {
             LocalNetwork network = LocalNetwork.read(catalog, self, own);
             interfaces = network.interfaces();
             connected = connected(interfaces);
-            problems =
-                    ImmutableList.<String>builder()
-                            .addAll(network.problems())
-                            .addAll(tools.getNow(ImmutableList.of()))
-                            .build();
-            lookAtTools();
+            if (looksToSkip.getAndDecrement() <= 0) {
+                looksToSkip.set(SKIPPED_LOOKS);
+                problems = network.problems();
+                lookAtTools();
+            }
             Map<String, String> missing = network.missing();
             missing.putAll(missingDrivers());
             lacking = lacking(missing, network.systemsElsewhere());
@@ -230,7 +240,7 @@ final class HostLook implements AutoCloseable {
     private void lookAtTools() {
         if (tools.isDone()) {
             Catalog present = catalog;
-            tools = CompletableFuture.supplyAsync(() -> toolProblems(present), toolExecutor);
+            tools = toolExecutor.submit(() -> toolProblems = toolProblems(present));
         }
     }
 

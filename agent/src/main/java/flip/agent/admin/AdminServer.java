@@ -17,6 +17,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -80,6 +81,8 @@ public final class AdminServer implements AutoCloseable {
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("flip-admin", true), NioIoHandler.newFactory());
+        // Without any timer, Netty wakes every second.
+        Future<?> unused = group.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.DAYS);
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(group)
