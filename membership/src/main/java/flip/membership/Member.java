@@ -28,7 +28,7 @@ final class Member {
     private final Throttle viewRequests = new Throttle();
     private final Throttle configRequests = new Throttle();
     private final Throttle extraPing = new Throttle();
-    private final Throttle lateAnswers = new Throttle();
+
     private Optional<ConfigVersion> asked = Optional.empty();
     private Optional<ConfigVersion> received = Optional.empty();
 
@@ -108,11 +108,6 @@ final class Member {
 
     Throttle configRequests() {
         return configRequests;
-    }
-
-    /** Limits the answers to pings that may have waited for long. */
-    Throttle lateAnswers() {
-        return lateAnswers;
     }
 
     /** Notes that this member is asked for a configuration. */

@@ -17,6 +17,7 @@ final class MemberIdentity {
     static final MemberIdentity NONE = new MemberIdentity(0);
 
     private final ReplayWindow window = new ReplayWindow();
+    private final Throttle lateAnswers = new Throttle();
     private long highestProven;
     private long echo;
     private long latestNumber = Long.MIN_VALUE;
@@ -40,6 +41,14 @@ final class MemberIdentity {
     /** Sequence numbers that this identity has used. */
     ReplayWindow window() {
         return window;
+    }
+
+    /**
+     * Limits the answers to pings that may have waited for long. Recorded pings of one identity
+     * take none from another.
+     */
+    Throttle lateAnswers() {
+        return lateAnswers;
     }
 
     /** Notes a message that is no replay. */

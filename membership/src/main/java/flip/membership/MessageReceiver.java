@@ -91,7 +91,8 @@ final class MessageReceiver {
                         .find(ping.header().sender())
                         .filter(
                                 member ->
-                                        member.lateAnswers()
+                                        member.identityOrNew(ping.header().identity())
+                                                .lateAnswers()
                                                 .tryPass(now, self.pingTimeout().dividedBy(5)))
                         .isPresent();
     }

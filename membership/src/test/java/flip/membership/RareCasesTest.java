@@ -307,4 +307,25 @@ final class RareCasesTest {
 
         assertThat(cluster.get("a").received(cluster.now(), recorded.get(0))).isEmpty();
     }
+
+    @Test
+    void aRecordedPingOfAnEarlierIdentityTakesNoAnswerFromThePresentOne() {
+        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        List<Message> pings = new ArrayList<>();
+        cluster.lose(
+                letter ->
+                        letter.to().equals("a")
+                                && letter.body() instanceof Message.Ping
+                                && pings.add(letter.message()));
+        cluster.cut("a", "b").start("a", "b").runFor(Duration.ofSeconds(1));
+        cluster.crash("b").loseDisk("b").start("b").runFor(Duration.ofSeconds(1));
+
+        cluster.get("a").received(cluster.now(), pings.get(0));
+
+        assertThat(cluster.get("a").received(cluster.now(), pings.get(pings.size() - 1)))
+                .anyMatch(
+                        effect ->
+                                effect instanceof Effect.Send send
+                                        && send.body() instanceof Message.Ack);
+    }
 }
