@@ -129,7 +129,7 @@ final class Agent {
                                 DriverRegistry.HELLO_LIMIT);
                 AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir());
                 ScriptRunner runner = new ScriptRunner(programs.folders())) {
-            file.storePrograms(programs.paths());
+            file.storePrograms(programs.note());
             CompletableFuture<?> warm = CompletableFuture.supplyAsync(runner::warmUp);
             EventLoopGroup group =
                     new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());

@@ -8,6 +8,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
+import flip.agent.script.OfferedPrograms;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ record ReleaseTarget(
                         named.get(),
                         asked.isPresent() ? AS_ASKED : BY_DATA_DIR,
                         dataDir,
-                        fallbackPaths.scriptsDirs(),
+                        OfferedPrograms.notedDirs(dataDir).orElse(fallbackPaths.scriptsDirs()),
                         Optional.empty(),
                         readResult.errors());
             }

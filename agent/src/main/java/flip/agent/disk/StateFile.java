@@ -1,5 +1,6 @@
 package flip.agent.disk;
 
+import com.google.common.collect.ImmutableSet;
 import flip.agent.config.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -146,7 +147,7 @@ public final class StateFile implements AutoCloseable {
         StateFileContent content = load(dataDir.resolve(PROGRAMS_NAME));
         if (content instanceof StateFileContent.Payload payload) {
             return Optional.of(
-                    Set.copyOf(
+                    ImmutableSet.copyOf(
                             new String(payload.bytes(), StandardCharsets.UTF_8).lines().toList()));
         }
         return content instanceof StateFileContent.Absent

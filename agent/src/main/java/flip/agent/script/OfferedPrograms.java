@@ -1,5 +1,7 @@
 package flip.agent.script;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.disk.DataDirRefused;
@@ -13,6 +15,7 @@ import flip.systems.catalog.CatalogReader;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +41,33 @@ public record OfferedPrograms(ScriptsDirs dirs, ImmutableSortedSet<String> paths
         paths.addAll(dirs.programs());
         file.ifPresent(catalog -> paths.addAll(pathsIn(catalog)));
         return new OfferedPrograms(dirs, ImmutableSortedSet.copyOf(paths));
+    }
+
+    /**
+     * Lines for the note in data_dir: the paths, and each folder of scripts_dir with a final slash.
+     */
+    public Set<String> note() {
+        Set<String> lines = new LinkedHashSet<>(paths);
+        if (dirs.owners().isEmpty()) {
+            dirs.folders().forEach(folder -> lines.add(folder + "/"));
+        }
+        return lines;
+    }
+
+    /** The scripts_dir with which the agent ran last. Empty if it had none, or nobody knows. */
+    public static Optional<ScriptsDirs> notedDirs(Path dataDir) {
+        try {
+            ImmutableList<Path> folders =
+                    StateFile.peekPrograms(dataDir).orElse(Set.of()).stream()
+                            .filter(line -> line.endsWith("/"))
+                            .map(Path::of)
+                            .collect(ImmutableList.toImmutableList());
+            return folders.isEmpty() || !StateFile.isPrivate(dataDir)
+                    ? Optional.empty()
+                    : Optional.of(new ScriptsDirs(folders, ImmutableSet.of(), ImmutableSet.of()));
+        } catch (DataDirRefused | IllegalArgumentException e) {
+            return Optional.empty(); // The caller names the folders that it uses instead.
+        }
     }
 
     private static Set<String> stillNeeded(Path dataDir, CatalogReader reader) {

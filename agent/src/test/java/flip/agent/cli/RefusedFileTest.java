@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,20 @@ class RefusedFileTest {
             assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
             assertThat(host.done()).doesNotExist();
         }
+    }
+
+    @Test
+    void aBrokenFileOffersNoOtherScriptsThanTheAgentDid() throws Exception {
+        host.remember("flip1", List.of("192.168.0.1"), "lo0");
+        try (StateFile agent = StateFile.open(host.data())) {
+            agent.storePrograms(Set.of(folder + "/own/"));
+        }
+        Files.writeString(file, "{");
+
+        Ended ended = host.releaseAsService(file);
+
+        assertThat(ended.err()).contains("with the scripts in " + folder + "/own:");
+        assertThat(host.done()).doesNotExist();
     }
 
     private void assertRefused(Ended ended) {
