@@ -99,7 +99,8 @@ public record FileAccess(Path path, int owner, int group, int mode) {
         return isForeign() || isWrittenByOthers();
     }
 
-    boolean isWrittenByOthers() {
+    /** Tells whether the group, or everybody, may write. */
+    public boolean isWrittenByOthers() {
         return (mode & OTHERS_WRITE) != 0;
     }
 

@@ -73,12 +73,43 @@ public final class StateFile implements AutoCloseable {
 
     /** Reads the state file in a folder, which may be missing or in use by another agent. */
     public static StateFileContent peek(Path dataDir) throws DataDirRefused {
+        if (!isThere(dataDir.toAbsolutePath())) {
+            return new StateFileContent.Absent();
+        }
         // Root may look for an agent that runs as the owner of the folder.
         Path file = dataDir.resolve(NAME);
         if (!FileAccess.owner(file).equals(FileAccess.owner(dataDir))) {
             checkOwner(file);
         }
         return load(file);
+    }
+
+    /**
+     * Tells whether a folder exists. It looks from the root down, so that no user can put a part of
+     * the path there after the look.
+     *
+     * @throws DataDirRefused when another user has made a part of it, in a folder such as /tmp
+     */
+    private static boolean isThere(Path folder) throws DataDirRefused {
+        Path parent = folder.getParent();
+        if (parent == null) {
+            return true;
+        }
+        if (!isThere(parent)) {
+            return false;
+        }
+        Optional<FileAccess> found = FileAccess.of(folder, LinkOption.NOFOLLOW_LINKS);
+        if (found.filter(FileAccess::isForeign).isPresent()
+                && FileAccess.of(parent).filter(FileAccess::isWrittenByOthers).isPresent()) {
+            throw new DataDirRefused(
+                    "cannot use "
+                            + found.get()
+                            + ": another user made it. Do this as that user, or run `"
+                            + found.get().remedy()
+                            + "`");
+        }
+        // If this user may not look, the attempt to read says so.
+        return found.isPresent() || !Files.isExecutable(parent);
     }
 
     /** Reads the state file. */
@@ -156,10 +187,11 @@ public final class StateFile implements AutoCloseable {
     }
 
     /** Tells whether no other user can have changed the state or that note. */
-    public static boolean isPrivate(Path dataDir) {
-        return Stream.of("", NAME, PROGRAMS_NAME)
-                .flatMap(name -> FileAccess.of(dataDir.resolve(name)).stream())
-                .noneMatch(FileAccess::isOpen);
+    public static boolean isPrivate(Path dataDir) throws DataDirRefused {
+        return isThere(dataDir.toAbsolutePath())
+                && Stream.of("", NAME, PROGRAMS_NAME)
+                        .flatMap(name -> FileAccess.of(dataDir.resolve(name)).stream())
+                        .noneMatch(FileAccess::isOpen);
     }
 
     /**

@@ -1,6 +1,7 @@
 package flip.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.agent.cli.LeftHost.Ended;
 import flip.agent.cli.common.ExitCode;
@@ -142,6 +143,21 @@ class RefusedFileTest {
 
         assertThat(ended.err()).contains("with the scripts in " + folder + "/own:");
         assertThat(host.done()).doesNotExist();
+    }
+
+    @Test
+    void aDataDirThatAUserMadeInASharedFolderIsNotBelieved() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        host.remember("flip1", List.of("192.168.0.9"), "lo0");
+        Files.setAttribute(folder, "unix:mode", 01777);
+        Files.setAttribute(host.data(), "unix:uid", 4242);
+        Files.setAttribute(host.data().resolve("promise"), "unix:uid", 4242);
+
+        Ended ended = host.release(file, "-n", "flip1");
+
+        assertThat(ended.err()).contains("another user made it");
+        assertThat(ended.out()).noneMatch(line -> line.contains("192.168.0.9"));
+        assertThat(StateFile.isPrivate(folder.resolve("missing"))).isFalse();
     }
 
     private void assertRefused(Ended ended) {

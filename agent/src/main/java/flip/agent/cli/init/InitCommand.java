@@ -25,6 +25,7 @@ import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +157,10 @@ public final class InitCommand implements Callable<Integer> {
     private static Path draft(Path target) throws IOException {
         Path folder = DefaultPaths.folder(target);
         if (!Files.exists(folder)) {
-            Files.createDirectory(folder);
+            Files.createDirectory(
+                    folder,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwxr-xr-x")));
         }
         return Files.createTempFile(folder, "flip-", ".new");
     }
