@@ -4,6 +4,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -58,10 +59,11 @@ final class Member {
     MemberIdentity identityOrNew(long identity) {
         MemberIdentity found = memberIdentities.get(identity);
         if (found == null) {
-            found = new MemberIdentity(identity);
-            if (memberIdentities.size() == MOST_IDENTITIES) {
-                forgetOldest();
-            }
+            // Recorded messages of many identities get no more answers than those of a few.
+            found =
+                    memberIdentities.size() == MOST_IDENTITIES
+                            ? new MemberIdentity(identity, forgetOldest().lateAnswers())
+                            : new MemberIdentity(identity);
             memberIdentities.put(identity, found);
         }
         return found;
@@ -137,10 +139,16 @@ final class Member {
         return extraPing;
     }
 
-    private void forgetOldest() {
-        memberIdentities.values().stream()
-                .filter(memberIdentity -> memberIdentity != current)
-                .min(java.util.Comparator.comparing(MemberIdentity::heardAt))
-                .ifPresent(memberIdentity -> memberIdentities.remove(memberIdentity.identity()));
+    /** Proven identities go last, so that recorded messages cannot empty a replay window. */
+    private MemberIdentity forgetOldest() {
+        MemberIdentity oldest =
+                memberIdentities.values().stream()
+                        .filter(it -> it != current || !it.isProven())
+                        .min(
+                                Comparator.comparing(MemberIdentity::isProven)
+                                        .thenComparing(MemberIdentity::heardAt))
+                        .orElseThrow();
+        memberIdentities.remove(oldest.identity());
+        return oldest;
     }
 }

@@ -17,8 +17,9 @@ final class MemberIdentity {
     static final MemberIdentity NONE = new MemberIdentity(0);
 
     private final ReplayWindow window = new ReplayWindow();
-    private final Throttle lateAnswers = new Throttle();
+    private final Throttle lateAnswers;
     private long highestProven;
+    private long highestHeard;
     private long echo;
     private long latestNumber = Long.MIN_VALUE;
     private Incarnation incarnation;
@@ -35,6 +36,11 @@ final class MemberIdentity {
     private Moment heardAt = Moment.NEVER;
 
     MemberIdentity(long identity) {
+        this(identity, new Throttle());
+    }
+
+    MemberIdentity(long identity, Throttle lateAnswers) {
+        this.lateAnswers = lateAnswers;
         incarnation = new Incarnation(identity, 0);
     }
 
@@ -68,7 +74,10 @@ final class MemberIdentity {
      * the real server answers, that changes nothing for it.
      */
     void heardUnproven(Moment now, long sequenceNumber, boolean answers) {
-        heardAt = now;
+        if (sequenceNumber > Math.max(highestHeard, highestProven)) {
+            heardAt = now;
+            highestHeard = sequenceNumber;
+        }
         echo = answers ? echo : sequenceNumber;
     }
 
@@ -116,6 +125,11 @@ final class MemberIdentity {
     /** Takes a pause of this server off the silence of the member. */
     void paused(Duration length) {
         activeReachedAt = activeReachedAt.plus(length);
+    }
+
+    /** Returns whether any message of this identity was surely not recorded. */
+    boolean isProven() {
+        return highestProven != 0;
     }
 
     long identity() {

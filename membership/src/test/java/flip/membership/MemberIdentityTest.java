@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** A member counts as gone after its last will, until it sends a newer message. */
@@ -64,5 +66,34 @@ class MemberIdentityTest {
         memberIdentity.update(header(5, 102), !WILL);
 
         assertThat(memberIdentity.isSilentSinceLastWill()).isFalse();
+    }
+
+    /** A recovery is refused while a lost voter is heard. */
+    @Test
+    void aRecordedMessageIsHeardOnlyOnce() {
+        memberIdentity.heardUnproven(new Moment(1), 100, false);
+
+        memberIdentity.heardUnproven(new Moment(2), 100, false);
+
+        assertThat(memberIdentity.heardAt()).isEqualTo(new Moment(1));
+    }
+
+    @Test
+    void recordedMessagesOfManyIdentitiesGetFewAnswersAndPushNoProvenOneOut() {
+        Member member = new Member(new ServerId("a"));
+        member.identityOrNew(1).heardProven(new Moment(1), 100);
+
+        int answers = 0;
+        for (long identity = 2; identity < 100; identity++) {
+            MemberIdentity recorded = member.identityOrNew(identity);
+            recorded.heardUnproven(new Moment(identity), 100, false);
+            answers +=
+                    recorded.lateAnswers().tryPass(new Moment(identity), Duration.ofSeconds(1))
+                            ? 1
+                            : 0;
+        }
+
+        assertThat(answers).isEqualTo(3);
+        assertThat(member.identity(1).isProven()).isTrue();
     }
 }
