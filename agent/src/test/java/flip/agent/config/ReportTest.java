@@ -143,4 +143,13 @@ class ReportTest {
                 .contains("1 key")
                 .doesNotContain("hunter2");
     }
+
+    @Test
+    void aKeyThatBecameANameIsNotShownInThePath() {
+        String key = SharedSecrets.random();
+
+        assertThat(Fixtures.problems("{\"keys\": \"new\", \"" + key + "\", }"))
+                .contains("***")
+                .doesNotContain(key);
+    }
 }

@@ -29,7 +29,9 @@ public record SourcePosition(int line, int column, String path)
         if (path.endsWith(MORE)) {
             return path;
         }
-        String shown = key.length() > LONGEST_KEY ? key.substring(0, LONGEST_KEY) + MORE : key;
+        String shown =
+                SecretMask.without(
+                        key.length() > LONGEST_KEY ? key.substring(0, LONGEST_KEY) + MORE : key);
         return bounded(
                 PLAIN.matcher(shown).matches()
                         ? path + "." + shown
