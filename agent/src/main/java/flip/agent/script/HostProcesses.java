@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,10 @@ final class HostProcesses {
     private static final Pattern MARK =
             Pattern.compile("(?:^|\0)" + VARIABLE + "=([^\0]{0,100})\0");
 
-    /** More than the environment of any run. Each user can give a process one of gigabytes. */
+    /**
+     * More than the environment of any run. Each user can give a process one of gigabytes. So this
+     * also limits what a search reads of all other users together: a release waits for it (I3).
+     */
     private static final int LONGEST_BYTES = 512 * 1024;
 
     /** Some kernels do not offer this file. */
@@ -71,9 +75,16 @@ final class HostProcesses {
 
     private static Map<String, List<ProcessHandle>> read() {
         Map<String, List<ProcessHandle>> marked = new HashMap<>();
-        for (Path each : numbered(ALL)) {
-            Matcher mark = MARK.matcher(text(each.resolve("environ")));
-            if (mark.find()) {
+        Optional<Object> own = owner(ALL.resolve("self"));
+        long foreignBytes = 0;
+        // The newest first, as far as their numbers tell.
+        for (Path each : Lists.reverse(numbered(ALL))) {
+            boolean foreign = !owner(each).equals(own);
+            String environment =
+                    foreign && foreignBytes >= LONGEST_BYTES ? "" : text(each.resolve("environ"));
+            foreignBytes += foreign ? environment.length() : 0;
+            Matcher mark = MARK.matcher(environment);
+            if (environment.contains(VARIABLE) && mark.find()) {
                 handle(each)
                         .ifPresent(
                                 process ->
@@ -118,6 +129,15 @@ final class HostProcesses {
             return all;
         }
         return all;
+    }
+
+    /** Number of the user of a process. Empty when it is gone. */
+    private static Optional<Object> owner(Path process) {
+        try {
+            return Optional.of(Files.getAttribute(process, "unix:uid"));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<ProcessHandle> handle(Path process) {

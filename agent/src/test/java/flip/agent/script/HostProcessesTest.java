@@ -3,6 +3,7 @@ package flip.agent.script;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
@@ -95,6 +96,25 @@ class HostProcessesTest {
             assertThat(new HostProcesses().marked(huge)).isEmpty();
         } finally {
             process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void hugeEnvironmentsOfAnotherUserAreNotAllRead() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root changes its user");
+        ProcessBuilder huge =
+                new ProcessBuilder("setpriv", "--reuid=4242", "sh", "-c", "echo; read x");
+        huge.environment().putAll(Map.of(HostProcesses.VARIABLE, "huge", "X", "x".repeat(100_000)));
+        List<Process> all = new ArrayList<>();
+        try {
+            while (all.size() < 12) {
+                all.add(0, huge.start());
+                assertThat(all.get(0).getInputStream().read()).isEqualTo('\n');
+            }
+
+            assertThat(new HostProcesses().marked("huge")).hasSizeBetween(1, 6);
+        } finally {
+            all.forEach(Process::destroy);
         }
     }
 }
