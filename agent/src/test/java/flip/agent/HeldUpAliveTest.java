@@ -101,6 +101,6 @@ class HeldUpAliveTest {
 
     private boolean isRunOver() {
         return Arrays.stream(held.element().getStackTrace())
-                .noneMatch(frame -> frame.getClassName().endsWith(".Execution"));
+                .noneMatch(frame -> frame.getClassName().endsWith(".ScriptExecution"));
     }
 }

@@ -167,7 +167,7 @@ final class ScriptExecution implements Runnable {
                             prepared -> launch(prepared, output),
                             () -> output.ifPresent(pipe -> pipe.readTo(lines)));
             CommandLine command = new CommandLine(file.toFile());
-            run.arguments().forEach(argument -> command.addArgument(argument, false));
+
             int exitCode = executor.execute(command, environment());
             lines.end();
             return ended(exitCode, lines.last());
@@ -203,6 +203,7 @@ final class ScriptExecution implements Runnable {
 
     private Process launch(ProcessBuilder prepared, Optional<OutputPipe> output)
             throws IOException {
+        prepared.command().addAll(run.arguments()); // Commons Exec would trim them.
         prepared.directory(run.workingDirectory().toFile())
                 .redirectOutput(
                         output.map(OutputPipe::writingEnd)
@@ -329,6 +330,7 @@ final class ScriptExecution implements Runnable {
      */
     private void killWhateverStarted() {
         kill();
+        over();
         tree(Set.of()).kill();
     }
 
