@@ -53,6 +53,32 @@ class SecurityTest {
     }
 
     @Test
+    void noFirstClusterIsRecoveredWithAWeakKey() {
+        scene.documented(Timings.SHORT).json().addProperty("key", "secret");
+        Daemon first = scene.agents().start("flip");
+        scene.awaitStatus(
+                "flip",
+                status ->
+                        status.json().getAsJsonObject("agent").get("uptime_ms").getAsLong() > 3000);
+
+        Command.attempt(
+                "",
+                Scene.PATIENCE,
+                "timeout",
+                "6",
+                Repository.launcher().toString(),
+                "recover",
+                "--lost",
+                "flip1",
+                "flip2",
+                "--yes",
+                "-s",
+                scene.agents().socket("flip").toString());
+
+        awaitLine(first, "halted: no new cluster forms");
+    }
+
+    @Test
     void noNewClusterFormsWithAWeakKey() {
         scene.documented(Timings.SHORT).json().addProperty("key", "secret");
         long begun = System.nanoTime();

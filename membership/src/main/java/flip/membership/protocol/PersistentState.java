@@ -34,7 +34,9 @@ public record PersistentState(
 
     /** Returns whether the server accepts the first view of a cluster that replaces no other. */
     public boolean isFounding() {
-        return accepted.isFormed() && !knownView.isFormed() && recovery.isNone();
+        return accepted.isFormed()
+                && !knownView.isFormed()
+                && recovery.formerClusterIds().stream().allMatch(id -> id == 0);
     }
 
     public PersistentState withPossibleHoldings(PossibleHoldings data) {
