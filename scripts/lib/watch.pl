@@ -15,12 +15,7 @@ $SIG{$_} = 'IGNORE' for qw(TERM INT HUP PIPE);
 eval { setpriority 0, 0, PRIORITY };
 
 $Flip::Lines::PROGRAM = 'ip_watch';
-@ARGV == 0 or failed('usage: ip_watch');
-$^O eq 'linux' or failed("only on Linux, not on $^O, is it possible to hear who else has an address");
+@ARGV == 0 or Flip::Lines::failed('usage: ip_watch');
+$^O eq 'linux' or Flip::Lines::failed("only on Linux, not on $^O, is it possible to hear who else has an address");
 Flip::Lines::not_waiting(\*STDERR) if -p STDERR;
 exit Flip::Watch->new(Flip::Lines->new(\*STDIN, \*STDOUT))->run;
-
-sub failed {
-    print STDERR "ip_watch: $_[0]\n";
-    exit 1;
-}

@@ -20,6 +20,12 @@ sub new {
     return bless {in => $in, out => $out, read => '', unwritten => '', closed => 0}, $class;
 }
 
+# Ends the program with one line.
+sub failed {
+    print STDERR "$PROGRAM: $_[0]\n";
+    exit 1;
+}
+
 sub not_waiting {
     my ($handle) = @_;
     my $flags = fcntl($handle, F_GETFL, 0) // die "fcntl: $!\n";

@@ -1,0 +1,84 @@
+# One job, under its keeper (keeper.pl).
+package Flip::Job;
+use strict;
+use warnings;
+use POSIX ();
+use Flip::Lines;
+
+use constant {
+    KEEPER => __FILE__ =~ s{Flip/Job\.pm$}{keeper.pl}r,
+    AT_ONCE => 1 << 16,
+    LONGEST_LINE => 900,
+    MOST_LINES => 50, # Of one reading. The log takes no more.
+};
+
+# Starts a job. Dies with one line on failure.
+sub start {
+    my ($class, $name, $mark, $request) = @_;
+    my $self = bless {%$request, name => $name, mark => $mark, rest => ''}, $class;
+    my @its;
+    pipe($its[0], $self->{orders}) && pipe($self->{report}, $its[1]) && pipe($self->{output}, $its[2]) or die "pipe: $!\n";
+    $self->{keeper} = fork // die "fork: $!\n";
+    if (!$self->{keeper}) {
+        POSIX::dup2(fileno $its[$_], $_) for 0 .. 2;
+        %ENV = (%ENV, %{$request->{environment}});
+        exec $^X, KEEPER, $mark, @{$request->{command}} or POSIX::_exit(127);
+    }
+    Flip::Lines::not_waiting($_) for @$self{qw(report output)};
+    return $self;
+}
+
+# Kills the processes whose mark begins so, and returns whether there were any. Only a keeper that was killed leaves some.
+sub kill_marked {
+    my ($mark) = @_;
+    my $found = 0;
+    for my $path (glob '/proc/[0-9]*/environ') {
+        open my $file, '<', $path or next; # It has ended.
+        read $file, my $variables, 4 * AT_ONCE;
+        $found += kill KILL => $path =~ /(\d+)/ if ($variables // '') =~ /(?:^|\0)FLIP_JOB=\Q$mark\E/;
+    }
+    return $found;
+}
+
+sub pipes { return map { $_ // () } @{$_[0]}{qw(report output)} }
+
+# Asks all processes of the job to end.
+sub terminate { syswrite $_[0]{orders}, "\n" }
+
+sub kill_all { delete $_[0]{orders} }
+
+# Whether the first process has ended.
+sub has_ended {
+    my ($self) = @_;
+    sysread($self->{report} // (return 1), my $status, 20) // return 0;
+    delete $self->{report};
+    $self->{status} = $status ? 0 + $status : POSIX::SIGKILL;
+    return 1;
+}
+
+# Whether no process is left.
+sub is_gone {
+    my ($self) = @_;
+    $self->{keeper_status} //= waitpid($self->{keeper}, POSIX::WNOHANG) > 0 ? $? : return 0;
+    return $self->{gone} ||= !($self->{keeper_status} && kill_marked("$self->{mark}\0"));
+}
+
+sub how_it_ended {
+    my ($self) = @_;
+    my $signal = $self->{status} & 127;
+    my $last = $self->{rest} || $self->{last};
+    return 'the job ended ' . ($signal ? "by signal $signal" : 'with exit code ' . ($self->{status} >> 8)) . ($last ? ", and last said: $last" : '');
+}
+
+# Passes on what the job has printed.
+sub forward {
+    my ($self) = @_;
+    my $count = sysread($self->{output} // (return), $self->{rest}, AT_ONCE, length $self->{rest}) // return;
+    delete $self->{output} if !$count;
+    my @lines = map { substr $_, 0, LONGEST_LINE } split /\n/, $self->{rest}, -1;
+    $self->{rest} = $count ? pop @lines : '';
+    $self->{last} = $lines[-1] if @lines;
+    syswrite STDERR, "$self->{name}: $_\n" for splice @lines, 0, MOST_LINES;
+}
+
+1;

@@ -1,0 +1,64 @@
+#!/usr/bin/perl
+# The parent of one job: keeper.pl MARK COMMAND...
+#
+# It adopts the orphans of the job, and ends only when no process of the job is left. Input has it send TERM to all of them,
+# and the end of its input KILL. So a job dies with its driver. It prints the wait status of the job's first process.
+use strict;
+use warnings;
+use Fcntl qw(F_SETFD F_SETFL F_SETOWN O_ASYNC);
+use POSIX ();
+
+use constant {F_SETSIG => 10, SET_CHILD_SUBREAPER => 36, PAUSE => 0.01};
+
+# Perl has no function for prctl. On another machine, orphans that leave the process group are not found.
+my %PRCTL = (x86_64 => 157, aarch64 => 167, riscv64 => 167, i686 => 172, armv7l => 172, s390x => 172, ppc64le => 171);
+
+my ($mark, @command) = @ARGV;
+$0 = 'flip-keeper';
+$SIG{CHLD} = sub { }; # Only ends the wait.
+syscall $_, SET_CHILD_SUBREAPER, 1, 0, 0, 0 for $PRCTL{(POSIX::uname)[4]} // ();
+pipe my $leashed, my $leash or die "pipe: $!\n";
+my $job = fork // die "fork: $!\n";
+become_job() if !$job;
+
+my $ending;
+while ((my $ended = waitpid -1, POSIX::WNOHANG) >= 0) {
+    syswrite STDOUT, "$?\n" if $ended == $job;
+    next if $ended;
+    my $input = "\1";
+    next if select($input, undef, undef, $ending ? PAUSE : 1) < 1;
+    $ending = 1;
+    if (sysread STDIN, my $order, 100) {
+        kill TERM => descendants();
+    } else {
+        kill KILL => -$job; # First, because the list takes time.
+        kill KILL => descendants();
+        select undef, undef, undef, PAUSE;
+    }
+}
+
+sub become_job {
+    POSIX::setpgid(0, 0);
+    # If the keeper is killed, its end of this pipe closes. The kernel then kills the whole group.
+    fcntl $leashed, $_->[0], $_->[1] for [F_SETOWN, -$$], [F_SETSIG, POSIX::SIGKILL], [F_SETFL, O_ASYNC], [F_SETFD, 0];
+    $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP PIPE);
+    open STDIN, '<', '/dev/null' or die "/dev/null: $!\n";
+    POSIX::dup2(2, 1);
+    $ENV{FLIP_JOB} = $mark;
+    no warnings 'exec';
+    exec {$command[0]} @command or die "cannot start $command[0]: $!\n";
+}
+
+sub descendants {
+    my %children;
+    for my $path (glob '/proc/[0-9]*/stat') {
+        open my $file, '<', $path or next; # It has ended.
+        read $file, my $stat, 200;
+        push @{$children{$2}}, $1 if ($stat // '') =~ /^(\d+) .*\) . (\d+) /s;
+    }
+    my @all = ($$);
+    for (my $at = 0; $at < @all; $at++) {
+        push @all, @{delete $children{$all[$at]} // []};
+    }
+    return @all[1 .. $#all];
+}
