@@ -125,6 +125,7 @@ if [ $tool = ip ]; then
 		done
 	fi
 	change_routes del
+	change_rules del
 else
 	# shellcheck source-path=SCRIPTDIR source=lib/ifconfig.sh
 	. "$here/lib/ifconfig.sh"

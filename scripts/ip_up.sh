@@ -74,13 +74,31 @@ take() {
 	}
 }
 
+# Adds noprefixroute, scope and label to $how.
+add_options() {
+	setting noprefixroute
+	[ "$value" != true ] || how="noprefixroute $how"
+	[ "$family" = 4 ] || return 0
+	for option in scope label; do
+		setting $option
+		case $value in
+		*[!0-9A-Za-z_.:-]*) fail "\"$value\" is no $option: correct it in the config$of_system" ;;
+		?*) how="$option $value $how" ;;
+		esac
+	done
+}
+
 [ $# -ge 1 ] || fail "usage: ip_up ADDRESS[/PREFIX] CONFIG_JSON"
 config=${2-}
 read_datum "$1"
 read_interface
 find_tool
 # An IPv6 address that is never preferred is not the source of the host's own connections, which would break when it moves.
+setting source
+is_source=$value
 how='preferred_lft 0'
+[ "$is_source" != true ] || how=
+add_options
 # No takeover can wait for duplicate address detection: the quorum has decided.
 [ "$family" = 4 ] || how="nodad $how"
 
@@ -88,9 +106,10 @@ if [ $tool = ip ]; then
 	[ "$interface" != lo0 ] || linux_has lo0 || interface=lo
 	linux_has "$interface" || is_other_name || no_interface
 	announce_when_there
-	[ "$family" = 6 ] || [ "$prefix" = $single ] || leave_subnet
+	[ "$family" = 6 ] || [ "$prefix" = $single ] || [ "$is_source" = true ] || leave_subnet
 	take_at_once || if held_prefixes; then take; else no_json; fi
 	change_routes prepend
+	change_rules add
 fi
 
 if [ $tool = ifconfig ]; then

@@ -258,11 +258,34 @@ change_routes() {
 	done
 }
 
+# Adds (`add`) or removes (`del`) the policy rules that come with an IPv4 address. Starts one process for each.
+change_rules() {
+	[ "$family" = 4 ] || return 0
+	setting rules
+	rules=$value
+	while [ -n "$rules" ]; do
+		rule=${rules%%,*}
+		rules=${rules#"$rule"}
+		rules=${rules#,}
+		case $rule in
+		*from* | *to*) ;;
+		*) rule="from $address $rule" ;;
+		esac
+		problem='it has an unknown word'
+		# shellcheck disable=SC2086 # Several words. A priority among them wins.
+		{ is_route "$rule" && problem=$(ip -4 rule "$1" priority 1000 $rule 2>&1); } || case $1:$problem in
+		add:*'File exists'* | del:*'No such file'*) ;;
+		del:*) printf '%s: cannot remove the rule "%s": %s\n' "$program" "$rule" "$problem" >&2 ;;
+		*) fail "cannot add the rule \"$rule\": $problem$(advice "$problem")" ;;
+		esac
+	done
+}
+
 # Whether $1 has only words that the driver knows, too. With others, `ip` would load a program into the kernel.
 is_route() {
 	for word in $1; do
 		case $word in
-		default | via | table | metric | onlink) ;;
+		default | via | table | metric | onlink | from | to | priority) ;;
 		*[!0-9./]*) return 1 ;;
 		esac
 	done

@@ -8,14 +8,15 @@ use Flip::Place;
 use constant {
     NEW => 20, DELETE => 21, LIST => 22, OF_ADDRESSES => 0x110,
     NEW_LINK => 16, OF_LINKS => 1,
-    IFA_ADDRESS => 1, IFA_LOCAL => 2, IFA_CACHEINFO => 6, IFA_FLAGS => 8,
+    IFA_ADDRESS => 1, IFA_LOCAL => 2, IFA_LABEL => 3, IFA_CACHEINFO => 6, IFA_FLAGS => 8,
     FOREVER => 0xffffffff,
-    NODAD => 0x02, DADFAILED => 0x08, DEPRECATED => 0x20, TENTATIVE => 0x40,
-    SCOPE_HOST => 254,
+    NODAD => 0x02, DADFAILED => 0x08, DEPRECATED => 0x20, TENTATIVE => 0x40, NO_PREFIX_ROUTE => 0x200,
     AF_INET => 2, AF_INET6 => 10,
-    EPERM => 1, ESRCH => 3, EEXIST => 17, ENODEV => 19, EADDRNOTAVAIL => 99,
+    EPERM => 1, ENOENT => 2, ESRCH => 3, EEXIST => 17, ENODEV => 19, EADDRNOTAVAIL => 99,
     ROUNDS => 3, # How often a removal is checked and repeated.
 };
+
+my %SCOPE = (site => 200, link => 253, host => 254);
 
 sub new {
     my ($class) = @_;
@@ -66,14 +67,6 @@ sub listen {
 }
 
 sub sockets { return map { $_->{socket} } $_[0]{news} // () }
-
-# Whether reports wait to be read.
-sub has_news {
-    my ($self) = @_;
-    my $sockets = '';
-    vec($sockets, fileno $_, 1) = 1 for $self->sockets;
-    return select($sockets, undef, undef, 0) > 0;
-}
 
 # Whether the kernel reported that a held place went, or that a lost one came back. A change of the host's own network counts
 # only on interfaces where it matters. Reports cost no waiting. To list the addresses takes a lock, which a change of an
@@ -143,7 +136,7 @@ sub add_routes {
         my ($place, $route, $error) = @$each;
         next if !$error || $error == EEXIST;
         my ($at) = grep { $places->[$_] == $place } 0 .. $#$places;
-        $wrong->[$at] = problem("cannot add the route \"$route->{text}\" of %s to %s: ", $place, $error);
+        $wrong->[$at] = problem("cannot add the $route->{kind} \"$route->{text}\" of %s to %s: ", $place, $error);
     }
 }
 
@@ -152,8 +145,8 @@ sub remove_routes {
     my ($self, @places) = @_;
     for my $each ($self->change_routes(Flip::Route::DELETE, @places)) {
         my ($place, $route, $error) = @$each;
-        next if !$error || $error == ESRCH || $error == ENODEV;
-        warn 'ip_driver: ' . problem("cannot remove the route \"$route->{text}\" of %s from %s: ", $place, $error) . "\n";
+        next if !$error || $error == ESRCH || $error == ENOENT || $error == ENODEV;
+        warn 'ip_driver: ' . problem("cannot remove the $route->{kind} \"$route->{text}\" of %s from %s: ", $place, $error) . "\n";
     }
 }
 
@@ -170,7 +163,7 @@ sub change_routes {
 sub leave_subnets {
     my ($self, @places) = @_;
     $_->{prefix} = $_->{wanted} //= $_->{prefix} for @places;
-    my @with_subnet = grep { $_->{family} == 4 && $_->{prefix} < 32 } @places or return;
+    my @with_subnet = grep { $_->{family} == 4 && $_->{prefix} < 32 && !$_->{source} } @places or return;
     my @others = grep { $_->{family} == 4 && !$_->{ours} } map { @$_ } values %{$self->present};
     for my $place (@with_subnet) {
         # Somebody set this one by hand, and others may rely on its subnet.
@@ -217,12 +210,15 @@ sub delete_all {
 sub request {
     my ($type, $flags, $place) = @_;
     my $v6 = $place->{family} == 6;
-    my $scope = !$v6 && ord($place->{bytes}) == 127 ? SCOPE_HOST : 0;
+    my $scope = $SCOPE{!$v6 && ord($place->{bytes}) == 127 ? 'host' : $place->{scope} // ''} // 0;
     # No takeover can wait for duplicate address detection. The quorum has decided.
     my $header = pack 'C C C C L', $v6 ? AF_INET6 : AF_INET, $place->{prefix}, $v6 ? NODAD : 0, $scope, $place->{index};
     my $body = $header . Flip::Netlink::attribute(IFA_LOCAL, $place->{bytes}) . Flip::Netlink::attribute(IFA_ADDRESS, $place->{bytes});
+    return [$type, $flags, $body] if $type != NEW;
+    $body .= Flip::Netlink::attribute(IFA_LABEL, "$place->{label}\0") if $place->{label} && !$v6;
+    $body .= Flip::Netlink::attribute(IFA_FLAGS, pack 'L', NO_PREFIX_ROUTE | ($v6 ? NODAD : 0)) if $place->{noprefixroute};
     # Valid for ever, but never preferred: else the host's own IPv6 connections would come from this address, and break with it.
-    $body .= Flip::Netlink::attribute(IFA_CACHEINFO, pack 'L4', 0, FOREVER, 0, 0) if $type == NEW;
+    $body .= Flip::Netlink::attribute(IFA_CACHEINFO, pack 'L4', 0, FOREVER, 0, 0) if !$place->{source};
     return [$type, $flags, $body];
 }
 

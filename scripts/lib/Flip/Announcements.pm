@@ -8,8 +8,7 @@ use Flip::Announcer;
 use Flip::Lines;
 
 use constant {
-    PACE => 20, # Milliseconds between two announcements on an interface, in the first two rounds.
-    SLOW_PACE => 100, # In later rounds.
+    SLOWER => 5, # After the first two rounds, announcements keep so many times the `pace` of their place.
     CHOICE => 64, # So many of those that are due may be next.
     AFTER_A_TAKE => [300, 600, 1000, 1100],
     FOR_EVER => [1000, 10_000],
@@ -48,7 +47,11 @@ sub again {
 sub queue {
     my ($self, $now, $place, $step, $ticket) = @_;
     $ticket //= $self->{valid}{$place->key} = {place => $place};
-    push @{$self->{queues}{$place->{interface}}[$step]}, [$now + $self->{pauses}[$step], $ticket, $step];
+    my $at = $now + ($self->{for_ever} && $step == $#{$self->{pauses}} && $place->{refresh} || $self->{pauses}[$step]);
+    my $queue = $self->{queues}{$place->{interface}}[$step] //= [];
+    my $before = @$queue;
+    $before-- while $before && $queue->[$before - 1][0] > $at;
+    splice @$queue, $before, 0, [$at, $ticket, $step];
 }
 
 sub end {
@@ -87,7 +90,7 @@ sub due_on {
             my $place = $ticket->{place};
             next unless ($self->{valid}{$place->key} // 0) == $ticket;
             $self->announce($place);
-            $self->{free_at}{$name} = $now + ($step < 2 || $self->{for_ever} ? PACE : SLOW_PACE);
+            $self->{free_at}{$name} = $now + $place->{pace} * ($step < 2 || $self->{for_ever} ? 1 : SLOWER);
             $step++ if $step < $#{$self->{pauses}} or !$self->{for_ever};
             if ($step <= $#{$self->{pauses}}) {
                 $self->queue($now, $place, $step, $ticket);

@@ -82,12 +82,23 @@ sub ask {
     length $bytes == 4 ? $self->frame(1, "\0" x 4, "\0" x 6, $bytes) : $self->solicit($bytes);
 }
 
-# Sends an ARP packet to all, with our hardware address.
+# Announces an address to one neighbour, whose hardware address may be unknown. Even a host that ignores gratuitous ARP notes
+# who asks for it.
+sub greet {
+    my ($self, $bytes, $neighbour, $mac) = @_;
+    $self->{mac} = unpack 'x2 a6', $self->asked(SIOCGIFHWADDR);
+    return $self->advertise($bytes, $neighbour) if length $bytes == 16;
+    $self->prepare(0);
+    $self->frame(1, $bytes, "\0" x 6, $neighbour, $mac);
+    $self->frame(2, $bytes, $mac, $neighbour, $mac) if $mac;
+}
+
+# Sends an ARP packet with our hardware address, to one host or else to all.
 sub frame {
-    my ($self, $operation, $sender, $mac_asked, $asked) = @_;
-    my ($all, $mac) = ("\xff" x 6, $self->{mac});
-    my $frame = pack 'a6 a6 n n n C C n a6 a4 a6 a4', $all, $mac, ETH_ARP, 1, 0x0800, 6, 4, $operation, $mac, $sender, $mac_asked, $asked;
-    my $where = pack 'S n i S C C a8', AF_PACKET, ETH_ARP, $self->{index}, 0, 0, 6, $all;
+    my ($self, $operation, $sender, $mac_asked, $asked, $one) = @_;
+    my ($to, $mac) = ($one // "\xff" x 6, $self->{mac});
+    my $frame = pack 'a6 a6 n n n C C n a6 a4 a6 a4', $to, $mac, ETH_ARP, 1, 0x0800, 6, 4, $operation, $mac, $sender, $mac_asked, $asked;
+    my $where = pack 'S n i S C C a8', AF_PACKET, ETH_ARP, $self->{index}, 0, 0, 6, $to;
     defined send($self->{frames}, $frame, MSG_DONTWAIT, $where) or die "send: $!\n";
 }
 
@@ -110,12 +121,12 @@ sub can_speak_from {
 # Sends type 136 with the override flag, and our hardware address. The kernel adds the checksum. The sender is the address
 # itself, so an address that is not here cannot be announced.
 sub advertise {
-    my ($self, $bytes) = @_;
+    my ($self, $bytes, $one) = @_;
     my $wire = $self->{bound} ? $self->{wire} : $self->wire6;
     $self->{bound} || bind($wire, $self->here6($bytes)) or return;
     my $flags = OVERRIDE | ($self->is_router ? ROUTER : 0);
     my $news = pack 'C C n N a16 C C a6', 136, 0, 0, $flags, $bytes, 2, 1, $self->{mac};
-    defined send($wire, $news, MSG_DONTWAIT, at6(ipv6('ff02::1'), $self->{index})) or die "send: $!\n";
+    defined send($wire, $news, MSG_DONTWAIT, at6($one // ipv6('ff02::1'), $self->{index})) or $one or die "send: $!\n";
 }
 
 # Sends type 135 to the hosts that may have the address. The kernel chooses another address of this host as the sender.

@@ -6,11 +6,15 @@ use warnings;
 use Socket qw(inet_pton inet_ntop AF_INET AF_INET6);
 use Flip::Json;
 use Flip::Route;
+use Flip::Rule;
 
 use constant {
     SIOCGIFNAME => 0x8910, SIOCGIFINDEX => 0x8933,
     LONGEST_INTERFACE => 15,
+    PER_SECOND => 50, # Announcements on an interface.
 };
+
+my %MILLISECONDS = (s => 1000, m => 60_000, min => 60_000, h => 3_600_000, d => 86_400_000);
 
 # The config that was read last, as text and as value. Thousands of addresses may have the same.
 my ($last_json, $last_config) = ('');
@@ -35,8 +39,29 @@ sub read_datum {
         family => $family, bytes => $bytes, prefix => $prefix, address => inet_ntop($family == 6 ? AF_INET6 : AF_INET, $bytes),
         interface => interface(scalar_of($config, 'interface'), $system), system => $system,
         kernel_lease => $config->{kernel_lease} ? 1 : 0,
-        routes => [$family == 4 ? Flip::Route->read_all(scalar_of($config, 'routes'), $system) : ()],
+        routes => [$family == 4 ? routes($config, $system, $address) : ()],
+        options($config),
     }, $class;
+}
+
+sub routes {
+    my ($config, $system, $address) = @_;
+    return Flip::Route->read_all(scalar_of($config, 'routes'), $system), Flip::Rule->read_all(scalar_of($config, 'rules'), $system, $address);
+}
+
+# The options of the address and of its announcements. `pace` and `refresh` are milliseconds.
+sub options {
+    my ($config) = @_;
+    my $announce = ref $config->{announce} eq 'HASH' ? $config->{announce} : {};
+    my ($rate) = scalar_of($announce, 'per_second') =~ /^([1-9]\d{0,3})$/;
+    my ($amount, $unit) = scalar_of($announce, 'refresh') =~ /^(\d+(?:\.\d+)?) ?([a-z]*)$/;
+    return (
+        map({ $config->{$_} ? ($_ => scalar_of($config, $_)) : () } qw(label scope noprefixroute source)),
+        tickle => scalar_of($config, 'connections') eq 'tickle',
+        to => [grep { defined } ref $announce->{to} eq 'ARRAY' ? @{$announce->{to}} : ()],
+        pace => 1000 / ($rate // PER_SECOND),
+        $amount ? (refresh => $amount * ($MILLISECONDS{$unit} // 1)) : (),
+    );
 }
 
 # A place from a list of the kernel, without a config.

@@ -20,7 +20,7 @@ sub read_all {
 sub read_text {
     my ($class, $text, $system) = @_;
     my ($destination, @words) = split ' ', $text;
-    my $route = bless {text => $text, table => MAIN, flags => 0}, $class;
+    my $route = bless {kind => 'route', text => $text, table => MAIN, flags => 0}, $class;
     my ($network, $length) = split m{/}, $destination // '';
     ($network, $length) = ('0.0.0.0', 0) if ($network // '') eq 'default';
     $route->{length} = $length // 32;

@@ -5,7 +5,9 @@ use warnings;
 use Flip::Addresses;
 use Flip::Announcements;
 use Flip::Clock;
+use Flip::Contacts;
 use Flip::Ear;
+use Flip::Greetings;
 use Flip::Lines;
 use Flip::Netlink;
 use Flip::Place;
@@ -33,12 +35,14 @@ sub new {
     my $self = bless {
         lines => $lines, addresses => Flip::Addresses->new, links => Flip::Netlink->new(Flip::Netlink::ROUTE),
         places => {}, questions => {}, by_address => {}, ears => {}, deaf => {},
-        look_at => 0, own => {}, own_until => 0, leave_until => 0, asked => 1, listen_at => 0,
+        look_at => 0, own => {}, own_until => 0, leave_until => 0, asked => 1, listen_at => 0, reported_at => 0,
     }, $class;
     $self->{addresses}->listen;
     # If that fails, the agent looks by itself now and then.
-    $self->{changes} = eval { Flip::Netlink->new(Flip::Netlink::ROUTE, Flip::Addresses::OF_LINKS) };
+    $self->{changes} = eval { Flip::Netlink->new(Flip::Netlink::ROUTE, Flip::Addresses::OF_LINKS | Flip::Addresses::OF_ADDRESSES) };
     $self->{announcements} = Flip::Announcements->new(Flip::Announcements::FOR_EVER, 1, sub { $self->may_announce($_[0]) });
+    $self->{contacts} = Flip::Contacts->new($lines);
+    $self->{greetings} = Flip::Greetings->new($self->{contacts}, sub { $self->is_here($_[0]) });
     return $self;
 }
 
@@ -52,34 +56,43 @@ sub run {
         my @changes = $self->{changes} // ();
         my @sockets = (map({ $_->{socket} } @changes), $self->sockets);
         my $news = $lines->wait(scalar $self->seconds_to_wait, @sockets);
-        $lines->say('links') if $news && map { $_->heard } @changes;
+        $self->changed(map { $_->heard } @changes) if $news;
         $self->hear($_) for $lines->received;
         last if $lines->{closed};
         my $now = Flip::Clock::now();
         $self->{listen_at} = 0 if $self->{listen_at} <= $now;
         $self->listen($now) if $news || %{$self->{questions}}; # An answer may have come meanwhile.
-        $self->{look_at} = $now + SOON if $news && $self->{look_at} > $now + SOON && $self->{addresses}->has_news;
         $self->look($now) if $self->{look_at} <= $now;
         $self->announce_due($now);
+        $self->{contacts}->due($now);
         $self->ask_on($now);
         $lines->write_on;
     }
     return 0;
 }
 
-# The sockets to wait for. Reports of addresses are read at the next look, and a flood of packets after a pause.
+# The sockets for packets, except in the pause after a reading.
 sub sockets {
     my ($self) = @_;
-    my $is_look_far = %{$self->{places}} && $self->{look_at} > Flip::Clock::now() + SOON;
-    return ($is_look_far ? $self->{addresses}->sockets : (), $self->{listen_at} ? () : map { $_->sockets } values %{$self->{ears}});
+    return $self->{listen_at} ? () : map { $_->sockets } values %{$self->{ears}};
+}
+
+# Passes on reports of the kernel, and looks soon. Of a stream of addresses, the agent hears now and then.
+sub changed {
+    my ($self, @reports) = @_;
+    my $soon = Flip::Clock::now() + SOON;
+    my $is_first = @reports && $self->{reported_at} < $soon - TOLD_PERIOD;
+    $self->{lines}->say('links') if grep { $_->[0] < Flip::Addresses::NEW } @reports;
+    $self->{lines}->say('addresses') if $is_first;
+    $self->{reported_at} = $soon if $is_first;
+    $self->{look_at} = $soon if @reports && $self->{look_at} > $soon;
 }
 
 sub seconds_to_wait {
     my ($self) = @_;
-    return unless %{$self->{places}};
+    return unless %{$self->{places}} || defined $self->{contacts}->due_at;
     my @questions = map { @$_{qw(next_at free_at)} } values %{$self->{questions}};
-    my @announcement = $self->{asked} ? () : $self->{announcements}->due_at // ();
-    my ($first) = sort { $a <=> $b } $self->{look_at}, $self->{listen_at} || (), @announcement, @questions;
+    my ($first) = sort { $a <=> $b } $self->{look_at}, $self->{listen_at} || (), $self->announcing_at, $self->{contacts}->due_at, @questions;
     my $left = $first - Flip::Clock::now();
     return $left > 0 ? $left / 1000 : 0;
 }
@@ -106,6 +119,10 @@ sub hear {
     } elsif ($line =~ /^renew (\d{1,9})$/ && $1 <= LONGEST_LEAVE) {
         $self->{leave_until} = $now + $1;
         $self->{asked} = 0;
+    } elsif ($line =~ /^neighbours\b(.*)$/) {
+        $self->{contacts}{interfaces} = [map { Flip::Lines::decoded($_) } split ' ', $1];
+    } elsif ($line =~ /^contacts (.*)$/) {
+        $self->{contacts}->learn($now, split ' ', $1);
     } elsif ($line eq 'announce') {
         $self->announce_all($now);
     } elsif ($line eq 'echo') {
@@ -124,6 +141,8 @@ sub watch {
     my $place = $self->hear_of(@datum);
     # Whoever acquired it announces it for the first seconds.
     $self->{announcements}->follow($now, $place);
+    $self->{greetings}->begin($place);
+    $self->{contacts}{tickled}{$place->{name}} = $place if $place->{tickle};
     $self->{look_at} = $now + SOON if $self->{look_at} > $now + SOON;
 }
 
@@ -170,6 +189,8 @@ sub unwatch {
     my ($self, $name) = @_;
     my $place = delete $self->{places}{$name} // return;
     delete $self->{questions}{$name};
+    delete $self->{contacts}{tickled}{$name};
+    $self->{greetings}->end($place);
     my ($interface, $bytes) = @$place{qw(interface bytes)};
     my $there = $self->{by_address}{$interface};
     delete $there->{$bytes}{$name};
@@ -183,10 +204,18 @@ sub unwatch {
 # Announces what is due. Without a lease that waits, and the agent is asked for one.
 sub announce_due {
     my ($self, $now) = @_;
-    return if $self->{asked} || ($self->{announcements}->due_at // return) > $now;
-    return $self->{announcements}->due($now) if $self->{leave_until} > $now;
-    $self->{lines}->say('lease');
-    $self->{asked} = 1;
+    return if !grep { $_ <= $now } $self->announcing_at;
+    if ($self->{leave_until} > $now) {
+        $_->due($now) for @$self{qw(announcements greetings)};
+    } else {
+        $self->{lines}->say('lease');
+        $self->{asked} = 1;
+    }
+}
+
+sub announcing_at {
+    my ($self) = @_;
+    return $self->{asked} ? () : grep { defined } map { $_->due_at } @$self{qw(announcements greetings)};
 }
 
 sub announce_all {
@@ -199,6 +228,11 @@ sub announce_all {
 sub may_announce {
     my ($self, $place) = @_;
     return 0 unless $place->{defended} || $self->{leave_until} > Flip::Clock::now();
+    return $self->is_here($place);
+}
+
+sub is_here {
+    my ($self, $place) = @_;
     return scalar grep { !$_->{unusable} } @{$self->{addresses}->followed->{Flip::Place::key($place)} // []};
 }
 
@@ -275,7 +309,7 @@ sub put_back_routes {
     $self->{look_at} = $now + ROUTE_PERIOD if $self->{look_at} > $now + ROUTE_PERIOD;
     for my $each ($self->{addresses}->change_routes(Flip::Route::NEW, @with_routes)) {
         my ($place, $route, $error) = @$each;
-        warn "ip_watch: the route \"$route->{text}\" of $place->{address} was gone, and is back\n" if !$error;
+        warn "ip_watch: the $route->{kind} \"$route->{text}\" of $place->{address} was gone, and is back\n" if !$error;
     }
 }
 

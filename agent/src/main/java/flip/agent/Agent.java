@@ -13,6 +13,8 @@ import flip.agent.driver.AddressWatch;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
+import flip.agent.health.Plugins;
+import flip.agent.health.ProgramRunner;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.PersistentState;
@@ -128,18 +130,26 @@ final class Agent {
                                 settings.dataDir(),
                                 DriverRegistry.HELLO_LIMIT);
                 AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir());
+                ProgramRunner hooks = new ProgramRunner(programs.folders(), settings, config);
+                EventFile events = new EventFile(settings.dataDir());
                 ScriptRunner runner = new ScriptRunner(programs.folders())) {
+            LogStyle.record(events);
+            agentAdminSource.attach(events);
+
+            Plugins plugins = Plugins.load(settings.pluginsDir());
             file.storePrograms(programs.note());
             CompletableFuture<?> warm = CompletableFuture.supplyAsync(runner::warmUp);
             EventLoopGroup group =
                     new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
-            ScriptAdapter scripts = new ScriptAdapter(runner, settings.dataDir());
+            ScriptAdapter scripts = new ScriptAdapter(runner, plugins, settings.dataDir());
             NodeServices nodeServices =
                     new NodeServices(
                             catalogs,
                             scripts,
                             drivers,
                             watch,
+                            hooks,
+                            plugins,
                             stepRecorder,
                             broken,
                             agentShutdown::uses);

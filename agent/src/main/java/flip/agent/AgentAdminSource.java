@@ -2,6 +2,7 @@ package flip.agent;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.admin.AdminSource;
+import flip.agent.admin.PastEvent;
 import flip.agent.admin.PlanPreview;
 import flip.agent.admin.RecoveryReport;
 import flip.agent.admin.StatusReport;
@@ -9,6 +10,7 @@ import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.admin.StatusReportBuilder;
 import flip.agent.config.FlipVersion;
 import flip.agent.dump.StepRecorder;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Event;
@@ -42,6 +44,7 @@ final class AgentAdminSource implements AdminSource {
     private final StepRecorder stepRecorder;
     private final List<String> warnings;
     private final Supplier<List<String>> reload;
+    private volatile Optional<EventFile> events = Optional.empty();
     private volatile Optional<RunningNode> running = Optional.empty();
     private volatile Supplier<Map<String, DriverReport>> drivers = Map::of;
 
@@ -107,6 +110,36 @@ final class AgentAdminSource implements AdminSource {
                             return () -> PlanPreview.answer(catalog, view, down, up).toJson();
                         })
                 .get();
+    }
+
+    void attach(EventFile file) {
+        events = Optional.of(file);
+    }
+
+    @Override
+    public List<PastEvent> events(long afterId) {
+        try {
+            return events.orElseThrow().after(afterId);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public List<String> failback() {
+        return onLoop(
+                present -> {
+                    NodeStatus status = present.node().status();
+                    List<String> systems =
+                            status.systems().keySet().stream()
+                                    .filter(
+                                            it ->
+                                                    status.view().fitness(status.self(), it)
+                                                            == Fitness.WAITING)
+                                    .toList();
+                    systems.forEach(it -> present.tell(new Event.Failback(it)));
+                    return systems;
+                });
     }
 
     @Override

@@ -62,7 +62,8 @@ final class EndedRuns {
         }
     }
 
-    private void pass() {
+    /** Passes all runs on that have ended. Only on the event loop. */
+    void pass() {
         planned = false;
         ImmutableSortedMap<Long, RunOutcome> taken = ImmutableSortedMap.copyOf(ended);
         ended.keySet().removeAll(taken.keySet());

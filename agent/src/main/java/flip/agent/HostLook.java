@@ -1,15 +1,16 @@
 package flip.agent;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import flip.agent.admin.StatusReport.DriverReport;
-import flip.agent.cli.common.Interfaces;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.host.Interfaces;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
+import flip.systems.Event;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -31,6 +31,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -47,8 +48,14 @@ final class HostLook implements AutoCloseable {
     /** Pause before another look at what is missing: it may only be restarting. */
     private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
 
-    /** Looks in a row that leave out what only the status shows, while nobody asks for that. */
-    private static final int SKIPPED_LOOKS = 2;
+    /** The same for a lost carrier. In this time, the others say whether they lost theirs, too. */
+    private static final Duration CARRIER_LOOK = Duration.ofMillis(100);
+
+    /** Looks in a row that are left out while the address watch reports no change. */
+    private static final int SKIPPED_LOOKS = 5;
+
+    /** Looks after a change. Some findings need two in a row, and the first may come too early. */
+    private static final int LOOKS_AFTER_CHANGE = 3;
 
     private static final String UNREADABLE = "the addresses of this host cannot be listed: {}";
     private static final Logger log = LoggerFactory.getLogger(HostLook.class);
@@ -58,12 +65,12 @@ final class HostLook implements AutoCloseable {
      *
      * @param present data whose address is on its interface here, whoever put it there
      * @param absent data whose address is not
-     * @param lacking why this host cannot hold a system, by its name, as a sentence
+     * @param lacking why this host cannot hold a system, by its name
      */
     record Found(
             ImmutableSet<DatumName> present,
             ImmutableSet<DatumName> absent,
-            ImmutableMap<String, String> lacking) {}
+            ImmutableMap<String, Event.Checked> lacking) {}
 
     private final ServerId self;
     private final InetAddress own;
@@ -85,7 +92,11 @@ final class HostLook implements AutoCloseable {
     private Future<?> tools = CompletableFuture.completedFuture(null);
 
     private volatile ImmutableList<String> toolProblems = ImmutableList.of();
-    private final AtomicInteger looksToSkip = new AtomicInteger();
+
+    /** Looks that are still due. Below zero, it counts those that were left out. */
+    private final AtomicInteger looksDue = new AtomicInteger(LOOKS_AFTER_CHANGE);
+
+    private volatile BooleanSupplier isWatched = () -> false;
 
     private volatile Catalog catalog;
 
@@ -94,10 +105,9 @@ final class HostLook implements AutoCloseable {
 
     private ImmutableSet<String> connected = ImmutableSet.of();
 
-    /** What was missing at the last look, with the reason, by system. */
-    private ImmutableMap<String, String> missedBefore;
+    /** Findings of the last look, by system. */
+    private ImmutableMap<String, Event.Checked> lacking;
 
-    private volatile ImmutableMap<String, String> lacking;
     private volatile ImmutableList<String> problems = ImmutableList.of();
 
     /**
@@ -123,17 +133,24 @@ final class HostLook implements AutoCloseable {
         this.drivers = drivers;
         this.whyNotRun = whyNotRun;
         this.found = found;
-        this.missedBefore = before.lacking();
+
         this.lacking = before.lacking();
     }
 
     /** Begins to look. Whoever gets the results must be ready for them. */
-    void begin() {
+    void begin(BooleanSupplier watchRuns) {
+        isWatched = watchRuns;
         lookAfter(Duration.ZERO);
+    }
+
+    /** Notes that the next looks may find something new, or that somebody wants to know. */
+    void changed() {
+        looksDue.set(LOOKS_AFTER_CHANGE);
     }
 
     /** Looks at once if a carrier came or went. */
     void linksChange() {
+        changed();
         if (linksChanged.compareAndSet(false, true)) {
             executor.execute(this::lookAtCarriers);
         }
@@ -145,11 +162,18 @@ final class HostLook implements AutoCloseable {
             return new Found(
                     ImmutableSet.of(),
                     ImmutableSet.of(),
-                    ImmutableMap.copyOf(LocalNetwork.read(catalog, self, own).missing()));
+                    unfit(LocalNetwork.read(catalog, self, own).missing()));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
             return new Found(ImmutableSet.of(), ImmutableSet.of(), ImmutableMap.of());
         }
+    }
+
+    private static ImmutableMap<String, Event.Checked> unfit(Map<String, String> missing) {
+        ImmutableMap.Builder<String, Event.Checked> all = ImmutableMap.builder();
+        missing.forEach(
+                (system, why) -> all.put(system, new Event.Checked(system, Fitness.UNFIT, why)));
+        return all.buildOrThrow();
     }
 
     /** Takes the catalog that is in force now. */
@@ -157,14 +181,10 @@ final class HostLook implements AutoCloseable {
         catalog = inForce;
     }
 
-    /** Sentences about the systems that this host cannot hold, and about its addresses. */
+    /** Sentences about the addresses and scripts of this host. */
     List<String> troubles() {
-        looksToSkip.set(0);
-        return ImmutableList.<String>builder()
-                .addAll(lacking.values())
-                .addAll(problems)
-                .addAll(toolProblems)
-                .build();
+        changed();
+        return ImmutableList.<String>builder().addAll(problems).addAll(toolProblems).build();
     }
 
     /**
@@ -172,6 +192,7 @@ final class HostLook implements AutoCloseable {
      * a driver that restarts for one that does not start.
      */
     synchronized void soon() {
+        changed();
         if (!soon) {
             soon = true;
             lookAfter(SECOND_LOOK);
@@ -180,7 +201,7 @@ final class HostLook implements AutoCloseable {
 
     private synchronized void lookAfter(Duration pause) {
         next.cancel(false);
-        next = executor.schedule(this::look, pause.toMillis(), TimeUnit.MILLISECONDS);
+        next = executor.schedule(this::lookIfDue, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void lookAtCarriers() {
@@ -196,6 +217,17 @@ final class HostLook implements AutoCloseable {
                 .collect(ImmutableSet.toImmutableSet());
     }
 
+    private void lookIfDue() {
+        synchronized (this) {
+            int due = looksDue.getAndUpdate(it -> it == -SKIPPED_LOOKS ? 0 : it - 1);
+            if (due <= 0 && due > -SKIPPED_LOOKS && lacking.isEmpty() && isWatched.getAsBoolean()) {
+                lookAfter(PERIOD);
+                return;
+            }
+        }
+        look();
+    }
+
     private void look() {
         synchronized (this) {
             soon = false;
@@ -205,36 +237,51 @@ final class HostLook implements AutoCloseable {
             LocalNetwork network = LocalNetwork.read(catalog, self, own);
             interfaces = network.interfaces();
             connected = connected(interfaces);
-            if (looksToSkip.getAndDecrement() <= 0) {
-                looksToSkip.set(SKIPPED_LOOKS);
-                problems = network.problems();
-                lookAtTools();
-            }
+            problems = network.problems();
+            lookAtTools();
             Map<String, String> missing = network.missing();
+            boolean cableLost = !lacking.keySet().containsAll(missing.keySet());
             missing.putAll(missingDrivers());
-            lacking = lacking(missing, network.systemsElsewhere());
-            pause = missing.keySet().equals(missedBefore.keySet()) ? PERIOD : SECOND_LOOK;
-            missedBefore = ImmutableMap.copyOf(missing);
+            lacking = lacking(missing);
+            if (!lacking.values().stream().allMatch(it -> it.fitness().isDecided())) {
+                pause = cableLost ? CARRIER_LOOK : SECOND_LOOK;
+            }
             found.accept(new Found(network.present(), network.absent(), lacking));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
         }
         synchronized (this) {
-            lookAfter(soon ? SECOND_LOOK : pause);
+            lookAfter(soon ? Comparators.min(SECOND_LOOK, pause) : pause);
         }
     }
 
     /**
-     * What counts as missing. For a system with an address here, that is what was missing before,
-     * too. For one whose addresses are elsewhere, it is also what came back since. So a switch that
-     * fails moves no address: the others are known to be no better before the owner gives up.
+     * A change counts at the second look. So a switch that fails, or comes back, moves no address.
      */
-    private ImmutableMap<String, String> lacking(
-            Map<String, String> missing, Set<String> elsewhere) {
-        Map<String, String> all = new TreeMap<>(missedBefore);
-        all.putAll(missing);
-        Set<String> twice = Sets.intersection(missing.keySet(), missedBefore.keySet());
-        return ImmutableMap.copyOf(Maps.filterKeys(all, Sets.union(twice, elsewhere)::contains));
+    private ImmutableMap<String, Event.Checked> lacking(Map<String, String> missing) {
+        Map<String, Event.Checked> all = new TreeMap<>();
+        lacking.forEach(
+                (system, before) -> {
+                    if (before.fitness() == Fitness.UNFIT) {
+                        all.put(
+                                system,
+                                new Event.Checked(
+                                        system,
+                                        Fitness.RISING,
+                                        "what was missing has just come back"));
+                    }
+                });
+        missing.forEach(
+                (system, reason) ->
+                        all.put(
+                                system,
+                                new Event.Checked(
+                                        system,
+                                        lacking.containsKey(system)
+                                                ? Fitness.UNFIT
+                                                : Fitness.FALLING,
+                                        reason)));
+        return ImmutableMap.copyOf(all);
     }
 
     private void lookAtTools() {

@@ -8,9 +8,9 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import flip.agent.cli.common.Interfaces;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.WatchedAddresses.Watched;
+import flip.agent.host.Interfaces;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DatumName;
@@ -99,15 +99,6 @@ final class LocalNetwork {
 
     private String main(Watched each) {
         return mainNames.getOrDefault(each.place(), each.place());
-    }
-
-    /** Systems with addresses, none of which is here. */
-    Set<String> systemsElsewhere() {
-        return Sets.difference(systems(configured.stream()), systems(here())).immutableCopy();
-    }
-
-    private static ImmutableSet<String> systems(Stream<Watched> addresses) {
-        return addresses.map(each -> each.name().system()).collect(ImmutableSet.toImmutableSet());
     }
 
     /** Interfaces whose carrier matters. */

@@ -2,6 +2,7 @@ package flip.agent;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
+import flip.agent.config.FlipVersion;
 import flip.agent.script.OutputLines;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Optional;
 import java.util.TimeZone;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -37,6 +39,32 @@ final class LogStyle extends Handler {
     private static final Logger HARDWARE_ADDRESSES =
             Logger.getLogger("io.netty.util.internal.MacAddressUtil");
 
+    /** Kind of event for each logger. What a driver or a job prints could push all others out. */
+    private static final ImmutableMap<String, String> KINDS =
+            ImmutableMap.of(
+                    "flip.node",
+                    "cluster",
+                    "flip.votes",
+                    "vote",
+                    "flip.health",
+                    "health",
+                    "flip.moves",
+                    "move",
+                    "flip.scripts",
+                    "script",
+                    "flip.drivers",
+                    "driver",
+                    "flip.watch",
+                    "driver",
+                    "flip.agent.Agent",
+                    "agent",
+                    "flip.agent.AgentShutdown",
+                    "agent",
+                    "flip.agent.ConfigReload",
+                    "agent");
+
+    private static volatile Optional<EventFile> events = Optional.empty();
+
     private final boolean journal;
 
     LogStyle(boolean journal) {
@@ -48,19 +76,34 @@ final class LogStyle extends Handler {
         LogManager.getLogManager().reset();
         Logger all = Logger.getLogger("");
         all.setLevel(Level.WARNING);
-        all.addHandler(new LogStyle(isJournal()));
+        LogStyle style = new LogStyle(isJournal());
+        all.addHandler(style);
         HARDWARE_ADDRESSES.setLevel(Level.SEVERE);
-        FLIP.setLevel(
+        style.setLevel(
                 switch (level) {
                     case TRACE, DEBUG -> Level.FINE;
                     case INFO -> Level.INFO;
                     case WARN -> Level.WARNING;
                     case ERROR -> Level.SEVERE;
                 });
+        FLIP.setLevel(style.getLevel().equals(Level.FINE) ? Level.FINE : Level.INFO);
+    }
+
+    /** Keeps the lines that are events, whatever the level of the log is. */
+    static void record(EventFile file) {
+        events = Optional.of(file);
+        file.add("agent", "the agent starts: flip " + FlipVersion.ofJar());
     }
 
     @Override
     public void publish(LogRecord entry) {
+        String kind = KINDS.get(String.valueOf(entry.getLoggerName()));
+        if (kind != null && entry.getLevel().intValue() >= Level.INFO.intValue()) {
+            events.ifPresent(file -> file.add(kind, String.valueOf(entry.getMessage())));
+        }
+        if (!isLoggable(entry)) {
+            return;
+        }
         String start =
                 journal
                         ? JOURNAL.getOrDefault(entry.getLevel(), "<7>")

@@ -8,7 +8,6 @@ import flip.systems.Run;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,9 +24,6 @@ final class NewAddresses {
     private final AddressWatch watch;
     private final UnaryOperator<Set<DatumName>> held;
     private final Set<DatumName> names = new TreeSet<>();
-
-    /** Runs that wait for an answer. */
-    private final Set<Long> asked = new HashSet<>();
 
     private ImmutableSet<DatumName> configured = ImmutableSet.of();
 
@@ -65,14 +61,9 @@ final class NewAddresses {
         if (run.verb() != Verb.ALIVE || !names.contains(new DatumName(run.system(), run.datum()))) {
             return false;
         }
-        asked.add(run.id());
+
         watch.ask(run.system(), run.datum(), run.configJson(), answer);
         return true;
-    }
-
-    /** Ends the wait of a run for an answer. Returns false if it did not wait. */
-    boolean stopWaiting(long run) {
-        return asked.remove(run);
     }
 
     /** Reason why an address is not acquired that this machine has. */

@@ -4,6 +4,9 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.config.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
+import flip.agent.health.HealthChecks;
+import flip.agent.health.Hooks;
+import flip.agent.health.NodeAccess;
 import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.membership.Notice;
@@ -24,7 +27,6 @@ import flip.systems.RunOutcome;
 import flip.systems.World;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogCache;
-import flip.systems.catalog.Tool;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -53,6 +55,10 @@ final class NodeLoop implements World {
     private final WatchAdapter watchAdapter;
     private final NewAddresses newAddresses;
     private final NodeServices nodeServices;
+    private final RunStarter starter;
+    private final HealthChecks health;
+    private final Hooks hooks;
+    private final MoveLog moves;
     private final NodeTimer timer;
     private final ClockWatch clockWatch;
     private final World recorded;
@@ -66,7 +72,7 @@ final class NodeLoop implements World {
 
     private boolean isInForce;
     private boolean over;
-    private volatile Runnable onFailure = () -> {};
+    private volatile Optional<HostLook> hostLook = Optional.empty();
 
     /** Time left of the lease, as of the last step; for the threads of scripts. */
     private volatile Supplier<Duration> leaseLeft = () -> Duration.ZERO;
@@ -99,6 +105,11 @@ final class NodeLoop implements World {
                 new WatchAdapter(nodeServices.watch(), settings, clock, node::leaseUntil);
         this.newAddresses = new NewAddresses(nodeServices.watch(), node::held);
         this.nodeServices = nodeServices;
+        this.starter = new RunStarter(this, nodeServices, driverAdapter, newAddresses, endedRuns);
+        this.moves = new MoveLog(node, settings.self());
+        NodeAccess access = nodeServices.access(settings.self(), this, moves::plan);
+        this.health = new HealthChecks(access);
+        this.hooks = new Hooks(access);
         this.recorded = nodeServices.stepRecorder().recorded(this);
         this.disk =
                 new DiskWriter(
@@ -120,6 +131,7 @@ final class NodeLoop implements World {
                 () -> {
                     endpoint = Optional.of(bound);
                     nodeServices.watch().tells(this::tell);
+                    health.use(catalog);
                     lookForCatalog(); // A view may have been agreed before a restart.
                     happened(new Event.Ticked());
                     nodeServices.drivers().tell(this::tell);
@@ -164,6 +176,10 @@ final class NodeLoop implements World {
         return node;
     }
 
+    HealthChecks health() {
+        return health;
+    }
+
     WatchAdapter watch() {
         return watchAdapter;
     }
@@ -182,6 +198,7 @@ final class NodeLoop implements World {
     void stop() {
         over = true;
         timer.cancel();
+        health.stop();
         clockWatch.close();
     }
 
@@ -203,13 +220,19 @@ final class NodeLoop implements World {
         if (over || endpoint.isEmpty()) {
             return false;
         }
+        if (event instanceof Event.Failed) {
+            endedRuns.pass(); // A job may end before the node has heard of its start.
+        }
         compareClocks(); // Before each use of a lease.
         step(event);
         if (event instanceof Event.DriverEnded ended) {
             nodeServices.drivers().endTakenIn(ended.driver());
+            hostLook.ifPresent(HostLook::changed);
         }
         driverAdapter.renew();
         watchAdapter.renew();
+        moves.stepped();
+        hooks.stepped(node.leaseUntil().isAfter(clock.now()), node.dueFences());
         wake();
         return true;
     }
@@ -240,6 +263,7 @@ final class NodeLoop implements World {
         if (view().epoch() != epoch) {
             // By now, addresses that have moved away are no longer watched.
             nodeServices.watch().announceAll();
+            hostLook.ifPresent(HostLook::changed);
         }
     }
 
@@ -273,6 +297,7 @@ final class NodeLoop implements World {
 
     private void tick() {
         newAddresses.look();
+        moves.look();
         happened(new Event.Ticked());
     }
 
@@ -299,39 +324,19 @@ final class NodeLoop implements World {
     public void run(Run run) {
         endedRuns.begins();
         watchAdapter.begins(run);
-        if (!newAddresses.ask(run, hardware -> execute(() -> answered(run, hardware)))) {
-            start(run);
-        }
+        hooks.begins(run);
+        starter.run(run);
     }
 
-    /** Takes the answer whether another machine has the address of a run. */
-    private void answered(Run run, Optional<String> hardware) {
-        // If the lease has ended meanwhile, the node cancels the run.
-        if (happened(new Event.Ticked()) && newAddresses.stopWaiting(run.id())) {
-            hardware.map(NewAddresses::refusal)
-                    .ifPresentOrElse(
-                            why -> endedRuns.ended(run.id(), new RunOutcome.NotStarted(why)),
-                            () -> start(run));
-        }
-    }
-
-    private void start(Run run) {
-        if (run.tool() instanceof Tool.Driver) {
-            driverAdapter.run(run, endedRuns::ended, this::tell);
-        } else {
-            leaseLeft =
-                    clock.left(node.leaseUntil()); // The lease may have begun in this very step.
-            nodeServices.scripts().run(run, () -> leaseLeft.get(), endedRuns::ended);
-        }
+    /** Tells any thread the time left of the lease, which may have begun in this very step. */
+    Supplier<Duration> leaseLeft() {
+        leaseLeft = clock.left(node.leaseUntil());
+        return () -> leaseLeft.get();
     }
 
     @Override
     public void cancel(long run, Duration grace) {
-        if (newAddresses.stopWaiting(run)) {
-            endedRuns.ended(run, new RunOutcome.Cancelled(Duration.ZERO));
-        } else if (!nodeServices.drivers().cancel(run, grace)) {
-            nodeServices.scripts().cancel(run, grace);
-        }
+        starter.cancel(run, grace);
     }
 
     @Override
@@ -356,7 +361,11 @@ final class NodeLoop implements World {
 
     @Override
     public void tell(Notice notice) {
-        untold.add(notice);
+        if (notice instanceof Notice.ContactsHeard) {
+            nodeServices.watch().contacts(notice.sentence());
+        } else {
+            untold.add(notice);
+        }
     }
 
     @Override
@@ -383,6 +392,7 @@ final class NodeLoop implements World {
         driverAdapter.use(catalog);
         watchAdapter.use(catalog);
         newAddresses.use(catalog);
+        health.use(catalog);
     }
 
     /** Most by which the time of day may run ahead before all leases end. */
@@ -390,17 +400,18 @@ final class NodeLoop implements World {
         return Duration.ofNanos(catalog.configuration().timing().guard().toNanos() / 2);
     }
 
-    /** Sets what follows a run that did not succeed. */
-    void onFailure(Runnable action) {
-        onFailure = action;
+    /** Names who looks at the host after a failure or a new view. */
+    void tells(HostLook look) {
+        hostLook = Optional.of(look);
     }
 
     /** Passes runs that have ended to the node. */
     private void runsEnded(ImmutableSortedMap<Long, RunOutcome> runOutcomes) {
         if (!runOutcomes.values().stream().allMatch(RunOutcome.Succeeded.class::isInstance)) {
-            onFailure.run();
+            hostLook.ifPresent(HostLook::soon);
         }
         runOutcomes.forEach(watchAdapter::ended);
+        runOutcomes.forEach(hooks::ended);
         happened(new Event.RunsEnded(runOutcomes));
     }
 }

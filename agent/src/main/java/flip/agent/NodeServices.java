@@ -3,9 +3,15 @@ package flip.agent;
 import flip.agent.driver.AddressWatch;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
+import flip.agent.health.NodeAccess;
+import flip.agent.health.Plugins;
+import flip.agent.health.ProgramRunner;
+import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogCache;
+import flip.systems.placement.Plan;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Services that outlast a node.
@@ -14,6 +20,8 @@ import java.util.function.Consumer;
  * @param scripts for runs of scripts
  * @param drivers for runs by drivers
  * @param watch on the addresses that are held
+ * @param programs for checks, hooks and jobs
+ * @param plugins of this host
  * @param stepRecorder of the node
  * @param broken gets the cause when an invariant is broken; does not return
  * @param agreed gets each catalog under which data may be held here
@@ -23,6 +31,13 @@ record NodeServices(
         ScriptAdapter scripts,
         DriverRegistry drivers,
         AddressWatch watch,
+        ProgramRunner programs,
+        Plugins plugins,
         StepRecorder stepRecorder,
         Consumer<Throwable> broken,
-        Consumer<Catalog> agreed) {}
+        Consumer<Catalog> agreed) {
+    /** What checks and hooks need of one node. */
+    NodeAccess access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
+        return new NodeAccess(self, loop::execute, loop::tell, plans, programs, plugins);
+    }
+}

@@ -2,22 +2,39 @@ package flip.agent;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.ImmutableMap;
 import flip.agent.config.ConfigDifferences;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Remark;
 import flip.membership.protocol.Round;
+import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes a log line for each notice that an operator wants to see. */
 final class NoticeLog {
-    private static final Logger log = LoggerFactory.getLogger("flip.node");
+    private static final ImmutableMap<Class<?>, String> LOGGERS =
+            ImmutableMap.of(
+                    Notice.Voted.class,
+                    "flip.votes",
+                    Notice.Chosen.class,
+                    "flip.votes",
+                    Notice.FitnessAgreed.class,
+                    "flip.health",
+                    Notice.Assigned.class,
+                    "flip.moves",
+                    Notice.ScriptRan.class,
+                    "flip.scripts");
 
     private String lastVote = "";
+    private View lastView = View.NONE;
 
     void tell(Notice notice) {
+        Logger log = LoggerFactory.getLogger(LOGGERS.getOrDefault(notice.getClass(), "flip.node"));
         if (notice.isWarning()) {
             log.warn("{}", sentence(notice));
         } else if (isRoutine(notice)) {
@@ -84,6 +101,14 @@ final class NoticeLog {
         if (change instanceof Change.Form) {
             return "the cluster is formed";
         }
+        Optional<Remark> remark = remark(change);
+        if (remark.isPresent()) {
+            return remark.get().server()
+                    + (change instanceof Change.Include ? " no longer says " : " says ")
+                    + remark.get().word()
+                    + " for "
+                    + remark.get().system();
+        }
         if (change instanceof Change.Exclude exclude) {
             return group(exclude.exclusion()) + " is not given to " + exclude.exclusion().server();
         }
@@ -97,7 +122,16 @@ final class NoticeLog {
     }
 
     private static String group(Exclusion exclusion) {
-        return exclusion.system() + "/" + exclusion.group();
+        return exclusion.system() + (exclusion.group().isEmpty() ? "" : "/" + exclusion.group());
+    }
+
+    private static Optional<Remark> remark(Change change) {
+        if (change instanceof Change.Exclude exclude) {
+            return Remark.in(exclude.exclusion());
+        }
+        return change instanceof Change.Include include
+                ? Remark.in(include.exclusion())
+                : Optional.empty();
     }
 
     /** Tells whether a notice is only a step towards a more important line, or repeats a vote. */
@@ -106,7 +140,20 @@ final class NoticeLog {
             String vote = voted.change() + " " + voted.vote();
             boolean again = vote.equals(lastVote);
             lastVote = vote;
-            return again || voted.vote() instanceof Vote.NotYet;
+            return again
+                    || remark(voted.change()).isPresent()
+                    || voted.vote() instanceof Vote.NotYet;
+        }
+        if (notice instanceof Notice.Installed installed) {
+            boolean again =
+                    installed.view().serverStates().equals(lastView.serverStates())
+                            && !installed.view().exclusions().equals(lastView.exclusions());
+            lastView = installed.view();
+            return again;
+        }
+        if (notice instanceof Notice.Chosen chosen) {
+            return chosen.changes().stream().anyMatch(it -> remark(it).isPresent())
+                    && chosen.view().serverStates().equals(lastView.serverStates());
         }
         return notice instanceof Notice.Accepted;
     }

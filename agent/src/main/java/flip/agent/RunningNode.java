@@ -7,6 +7,7 @@ import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.driver.AddressWatch;
 import flip.agent.dump.NodeStart;
+import flip.agent.health.Plugins;
 import flip.agent.net.KeyRing;
 import flip.agent.net.ListenAddress;
 import flip.agent.net.SealedEndpoint;
@@ -58,15 +59,13 @@ final class RunningNode implements AutoCloseable {
     private final SealedEndpoint endpoint;
     private final AddressWatch watch;
     private final HostLook hostLook;
+    private final Plugins plugins;
 
     /** Held addresses that were not here at the last look. Only on the event loop. */
     private ImmutableSet<DatumName> gone = ImmutableSet.of();
 
     /** When addresses were gone at two looks in a row. Only on the event loop. */
     private final Map<DatumName, Long> removedNanos = new TreeMap<>();
-
-    /** Systems that this host could not hold at the last look. Only on the event loop. */
-    private ImmutableSet<String> unfit = ImmutableSet.of();
 
     /** Addresses of this host at the last look, whoever put them there. Only on the event loop. */
     private ImmutableSet<DatumName> present = ImmutableSet.of();
@@ -107,6 +106,7 @@ final class RunningNode implements AutoCloseable {
                 SealedEndpoint.bind(
                         group, at, KeyRing.of(settings.keys().values()), node::received);
         watch = nodeServices.watch();
+        plugins = nodeServices.plugins();
         HostLook.Found before = HostLook.now(settings.catalog(), settings.self(), at.getAddress());
         hostLook =
                 new HostLook(
@@ -117,13 +117,13 @@ final class RunningNode implements AutoCloseable {
                         nodeServices.drivers(),
                         nodeServices.scripts()::whyNotRun,
                         found -> node.execute(() -> looked(found)));
-        node.onFailure(hostLook::soon);
+        node.tells(hostLook);
         watch.tellsOfLinks(hostLook::linksChange);
         node.start(endpoint);
         // Before this server comes up. Otherwise others would release data for it that it cannot
         // hold.
         node.execute(() -> looked(before));
-        hostLook.begin();
+        hostLook.begin(watch::isReady);
     }
 
     /**
@@ -139,11 +139,7 @@ final class RunningNode implements AutoCloseable {
         now.forEach(name -> node.happened(new Event.Found(name.system(), name.datum())));
         returning = Sets.intersection(misplaced, now).immutableCopy();
         misplaced = now;
-        ImmutableSet<String> lacking = found.lacking().keySet();
-        for (String system : Sets.symmetricDifference(unfit, lacking)) {
-            node.happened(new Event.Unfit(system, lacking.contains(system)));
-        }
-        unfit = lacking;
+        node.health().looked(found.lacking());
         lookAfterHeld(found.absent());
     }
 
@@ -197,6 +193,8 @@ final class RunningNode implements AutoCloseable {
     List<String> hostTroubles() {
         return Stream.of(
                         endpoint.trouble().stream(),
+                        node.health().reasons().stream(),
+                        plugins.problems().stream(),
                         hostLook.troubles().stream(),
                         returning.stream().map(RunningNode::putBack),
                         removedNanos.keySet().stream().map(RunningNode::removed))

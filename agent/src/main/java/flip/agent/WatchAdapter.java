@@ -61,6 +61,7 @@ final class WatchAdapter {
     void use(Catalog inForce) {
         catalog = inForce;
         watch.want(WatchedAddresses.isAnyOf(catalog, self));
+        watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(catalog));
     }
 
     /** Notes the begin of a run. */

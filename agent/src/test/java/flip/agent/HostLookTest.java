@@ -9,6 +9,7 @@ import flip.agent.config.ReadResult;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.script.ScriptFolders;
 import flip.membership.protocol.ServerId;
+import flip.systems.Event;
 import flip.systems.catalog.Catalog;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class HostLookTest {
 
     @TempDir private Path folder;
 
-    private Map<String, String> lacking(String tool, String ipOfB) {
+    private Map<String, Event.Checked> lacking(String tool, String ipOfB) {
         return HostLook.now(catalog(tool, ipOfB, "\"10.0.0.7\", \"10.0.0.8\""), A, OWN).lacking();
     }
 
@@ -83,7 +84,7 @@ class HostLookTest {
                         drivers,
                         tool -> Optional.empty(),
                         found::complete)) {
-            look.begin();
+            look.begin(() -> false);
             assertThat(found).succeedsWithin(Duration.ofSeconds(10));
             assertThat(look.troubles()).isEmpty();
         }

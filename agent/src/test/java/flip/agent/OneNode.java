@@ -10,6 +10,8 @@ import flip.agent.disk.StateFile;
 import flip.agent.driver.AddressWatch;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
+import flip.agent.health.Plugins;
+import flip.agent.health.ProgramRunner;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.ServerId;
@@ -101,12 +103,15 @@ final class OneNode {
                                 folder,
                                 DriverRegistry.HELLO_LIMIT);
                 AddressWatch watch = new AddressWatch(new ScriptFolders(List.of(folder)), folder)) {
+            Plugins plugins = Plugins.load(settings.pluginsDir());
             NodeServices nodeServices =
                     new NodeServices(
                             catalogs(settings),
-                            new ScriptAdapter(runner, folder),
+                            new ScriptAdapter(runner, plugins, folder),
                             drivers,
                             watch,
+                            new ProgramRunner(scripts, settings, file()),
+                            plugins,
                             stepRecorder,
                             broken::add,
                             agreed::add);

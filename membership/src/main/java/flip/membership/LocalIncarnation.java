@@ -131,6 +131,11 @@ final class LocalIncarnation {
         return news;
     }
 
+    /** Notes that the voters have no exclusion to hear of any more. */
+    void noExclusions() {
+        exclusionsKnownAt = Moment.NEVER;
+    }
+
     void leave() {
         leaving = true;
     }

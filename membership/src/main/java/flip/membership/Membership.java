@@ -308,7 +308,16 @@ public final class Membership {
         Effects effects = begin(now);
         rememberExclusions(ImmutableList.copyOf(groups));
         dispatcher.sendExclusions(effects);
+        if (groups.isEmpty()) {
+            local.noExclusions();
+            markMature(now, effects);
+        }
         return finish(now, effects);
+    }
+
+    /** Tells the other servers of neighbours and clients. */
+    public List<Effect> share(Moment now, String contacts) {
+        return step(now, effects -> dispatcher.sendToAll(new Message.Contacts(contacts), effects));
     }
 
     /** Adds the header to a message that is sent now, to another server. */

@@ -78,6 +78,7 @@ final class MessageDispatcher {
                             new Incarnation(header.identity(), header.incarnation()),
                             self.sequenceNumbers().sentAt(header.echo()));
             receiver.answer(now, heard, outer, grant, effects);
+            prober.fallIntoStep(now, from);
         } else if (body instanceof Message.Ack ack) {
             acknowledged(now, from, ack);
         } else if (body instanceof Message.Chosen chosen) {
@@ -113,6 +114,8 @@ final class MessageDispatcher {
                                 header.sequenceNumber(),
                                 request.exclusions());
             }
+        } else if (body instanceof Message.Contacts contacts) {
+            effects.note(new Notice.ContactsHeard(contacts.text()));
         } else if (body instanceof Message.RecoveryAsked asked) {
             recoveryProtocol.asked(now, from, asked, effects);
         } else if (body instanceof Message.RecoveryAnswered answered) {
@@ -156,6 +159,14 @@ final class MessageDispatcher {
                             incarnation, self.exclusionRequests().of(self.id()));
             self.members().all().forEach(member -> effects.send(member.id(), all));
         }
+    }
+
+    /** Sends a message to each other server that is up. */
+    void sendToAll(Message.Body body, Effects effects) {
+        self.members().all().stream()
+                .map(Member::id)
+                .filter(self.knownView()::isUp)
+                .forEach(id -> effects.send(id, body));
     }
 
     /** Takes a step of a round of agreement, from a voter or from this server itself. */

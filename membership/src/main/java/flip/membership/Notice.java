@@ -96,7 +96,13 @@ public sealed interface Notice {
      * @param owners names with blanks between them; empty when no server is eligible, or the group
      *     is gone
      */
-    record Assigned(long epoch, String system, String group, String owners, String previousOwners)
+    record Assigned(
+            long epoch,
+            String system,
+            String group,
+            String owners,
+            String previousOwners,
+            String cause)
             implements Notice {
         @Override
         public String sentence() {
@@ -107,7 +113,8 @@ public sealed interface Notice {
                     + (owners.isEmpty() ? "nobody" : owners)
                     + " by view "
                     + epoch
-                    + (previousOwners.isEmpty() ? "" : ", before to " + previousOwners);
+                    + (previousOwners.isEmpty() ? "" : ", before to " + previousOwners)
+                    + (cause.isEmpty() ? "" : ", because " + cause);
         }
 
         @Override
@@ -186,6 +193,12 @@ public sealed interface Notice {
             return true;
         }
     }
+
+    /** A quorum agreed to another fitness of a server. */
+    record FitnessAgreed(String sentence, boolean isWarning) implements Notice {}
+
+    /** Another server told of its neighbours and clients. */
+    record ContactsHeard(String sentence) implements Notice {}
 
     /** Sentence for people only. */
     record Told(String sentence) implements Notice {}

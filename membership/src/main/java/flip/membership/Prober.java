@@ -28,6 +28,15 @@ final class Prober {
     /** Most pings through relays in one period. Each of them makes four messages. */
     private static final int MOST_RELAYED = 12;
 
+    /** Most servers that ping in step. More would send bursts. */
+    private static final int MOST_IN_STEP = 5;
+
+    /** Periods after which this server falls into step again. */
+    private static final int STEP_PERIODS = 20;
+
+    /** A period that began so lately is in step. */
+    private static final Duration IN_STEP = Duration.ofMillis(2);
+
     private final LocalServer self;
     private final MessageBuilder messageBuilder;
 
@@ -36,6 +45,7 @@ final class Prober {
 
     private Moment nextPeriodAt;
     private int relayed;
+    private long periodsSinceStep;
 
     // Worked out once for each view.
     private final List<Watched> watched = new ArrayList<>();
@@ -55,6 +65,24 @@ final class Prober {
         turn = self.random().nextInt(Roster.MOST);
     }
 
+    /**
+     * Lets a ping of the first voter begin the next period, now and then. An idle server then wakes
+     * once in a period, and waking costs more than the work. No period gets longer by this.
+     */
+    void fallIntoStep(Moment now, ServerId pinging) {
+        View known = self.knownView();
+        if (periodsSinceStep >= STEP_PERIODS
+                && known.isFormed()
+                && known.serverStates().size() <= MOST_IN_STEP
+                && known.serverStates().ofVoters().keySet().iterator().next().equals(pinging)) {
+            periodsSinceStep = 0;
+            Duration elapsed = self.timing().gossipInterval().minus(nextPeriodAt.since(now));
+            if (elapsed.compareTo(IN_STEP) > 0) {
+                nextPeriodAt = Moment.earlier(nextPeriodAt, now);
+            }
+        }
+    }
+
     boolean isPeriodDue(Moment now) {
         return !now.isBefore(nextPeriodAt);
     }
@@ -65,6 +93,7 @@ final class Prober {
      */
     void begin(Moment now, Effects effects) {
         relayed = 0;
+        periodsSinceStep++;
         Duration period = self.timing().gossipInterval();
         nextPeriodAt = nextPeriodAt.plus(period);
         if (!nextPeriodAt.isAfter(now)) {

@@ -328,4 +328,20 @@ final class RareCasesTest {
                                 effect instanceof Effect.Send send
                                         && send.body() instanceof Message.Ack);
     }
+
+    @Test
+    void aFewServersFallIntoStep() {
+        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        Duration period = Conversation.quick().gossipInterval();
+        List.of("a", "b", "c").forEach(it -> cluster.start(it).runFor(period.dividedBy(3)));
+        cluster.runFor(period.multipliedBy(50).plus(period.dividedBy(2)));
+        List<Moment> pings = new ArrayList<>();
+
+        cluster.lose(letter -> letter.body() instanceof Message.Ping && !pings.add(cluster.now()))
+                .runFor(period);
+
+        assertThat(pings).hasSizeGreaterThan(5);
+        assertThat(pings.get(pings.size() - 1).since(pings.get(0)))
+                .isLessThan(period.dividedBy(10));
+    }
 }

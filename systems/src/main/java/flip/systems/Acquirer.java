@@ -32,6 +32,7 @@ final class Acquirer {
     private final PendingGroups pendingGroups;
     private final ActiveRuns runs;
     private final LastWillTracker lastWill;
+    private final Fences fences;
     private final List<Action> actions;
 
     /** Groups of this server that are not completely held. */
@@ -48,6 +49,7 @@ final class Acquirer {
             PendingGroups pendingGroups,
             ActiveRuns runs,
             LastWillTracker lastWill,
+            Fences fences,
             List<Action> actions) {
         this.self = self;
         this.desiredState = desiredState;
@@ -56,6 +58,7 @@ final class Acquirer {
         this.pendingGroups = pendingGroups;
         this.runs = runs;
         this.lastWill = lastWill;
+        this.fences = fences;
         this.actions = actions;
     }
 
@@ -173,6 +176,7 @@ final class Acquirer {
         return terms.mayHold()
                 && released
                 && lastWill.allows(placed.spec().tool())
+                && fences.allow(placed.spec())
                 && isReady(placed, terms);
     }
 

@@ -5,11 +5,17 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import flip.membership.Notice;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Remark;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.View;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Notices for the groups that a new plan gives to other servers than the plan before. There is none
@@ -21,7 +27,7 @@ final class AssignmentChanges {
 
     private AssignmentChanges() {}
 
-    private record Move(String system, String owners, String previousOwners) {}
+    private record Move(String system, String owners, String previousOwners, String cause) {}
 
     static List<Action> between(Plan before, Plan after) {
         ListMultimap<Move, String> moves =
@@ -35,11 +41,12 @@ final class AssignmentChanges {
                         new Move(
                                 placed.spec().name(),
                                 Joiner.on(' ').join(placed.owners()),
-                                Joiner.on(' ').join(previous)),
+                                Joiner.on(' ').join(previous),
+                                cause(before.view(), after.view(), placed, previous)),
                         placed.group().name());
             }
         }
-        List<Action> changes = new ArrayList<>();
+        List<Action> changes = fitnessChanges(before.view(), after.view());
         for (Move move : moves.keySet()) {
             for (String name : names(moves.get(move))) {
                 changes.add(
@@ -49,7 +56,8 @@ final class AssignmentChanges {
                                         move.system,
                                         name,
                                         move.owners,
-                                        move.previousOwners)));
+                                        move.previousOwners,
+                                        move.cause)));
             }
         }
         return changes;
@@ -59,5 +67,81 @@ final class AssignmentChanges {
         return groups.size() <= MOST_SINGLE
                 ? groups
                 : List.of(groups.get(0) + " (and " + (groups.size() - 1) + " more)");
+    }
+
+    private static List<Action> fitnessChanges(View before, View after) {
+        List<Action> changes = new ArrayList<>();
+        for (Remark remark : before.remarks()) {
+            if (remark.fitness() != Fitness.FIT
+                    && after.isUp(remark.server())
+                    && after.fitness(remark.server(), remark.system()) == Fitness.FIT) {
+                changes.add(
+                        new Action.Tell(
+                                new Notice.FitnessAgreed(
+                                        remark.server() + " is fit for " + remark.system(),
+                                        false)));
+            }
+        }
+        for (Remark remark : after.remarks()) {
+            if (!before.exclusions().contains(remark.entry())) {
+                changes.add(
+                        new Action.Tell(
+                                new Notice.FitnessAgreed(
+                                        remark.sentence(), remark.fitness() == Fitness.UNFIT)));
+            }
+        }
+        return changes;
+    }
+
+    /** Why a group moves, as a part of a sentence; empty for the first plan. */
+    private static String cause(
+            View before, View after, PlacedGroup placed, List<ServerId> previous) {
+        if (!before.isFormed()) {
+            return "";
+        }
+        Stream<String> left =
+                previous.stream()
+                        .filter(it -> !placed.owners().contains(it))
+                        .flatMap(
+                                it ->
+                                        obstacle(after, it, placed)
+                                                .map(why -> it + " is " + why)
+                                                .stream());
+        Stream<String> came =
+                placed.owners().stream()
+                        .filter(it -> !previous.contains(it))
+                        .flatMap(
+                                it ->
+                                        obstacle(before, it, placed)
+                                                .map(
+                                                        why ->
+                                                                it
+                                                                        + (before.isUp(it)
+                                                                                ? " is no longer "
+                                                                                        + why
+                                                                                : " came up"))
+                                                .stream());
+        return Stream.concat(left, came)
+                .findFirst()
+                .orElse(
+                        before.configVersion().equals(after.configVersion())
+                                ? "the data of missing servers are dealt anew"
+                                : "the configuration has changed");
+    }
+
+    private static Optional<String> obstacle(View view, ServerId server, PlacedGroup placed) {
+        if (!view.isUp(server)) {
+            return view.stateOf(server)
+                    .map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
+        }
+        String system = placed.spec().name();
+        return switch (view.fitness(server, system)) {
+            case UNFIT, RISING -> Optional.of("unfit");
+            case AVOIDED -> Optional.of("avoided");
+            case WAITING -> Optional.of("waiting for the failback");
+            case FIT, FALLING ->
+                    Optional.of("excluded after a failure")
+                            .filter(it -> view.isExcluded(server, system, placed.group().name()));
+        };
     }
 }

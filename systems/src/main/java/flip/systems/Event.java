@@ -2,6 +2,7 @@ package flip.systems;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 
@@ -33,8 +34,22 @@ public sealed interface Event {
     /** A datum is on this host, and may belong to another server. Somebody else put it here. */
     record Found(String system, String datum) implements Event {}
 
-    /** This host can hold no data of a system, because an interface is missing, or it can again. */
-    record Unfit(String system, boolean unfit) implements Event {}
+    /**
+     * The checks of this host have another result for a system. The reason is empty if it is fit.
+     */
+    record Checked(String system, Fitness fitness, String reason) implements Event {}
+
+    /** A held datum does not work: its job has ended, or its check has failed. */
+    record Failed(String system, String datum, String reason) implements Event {}
+
+    /** One of {@link Node#dueFences} has succeeded. */
+    record Fenced(Fence fence) implements Event {}
+
+    /** An operator wants the data of a system to return to this server. */
+    record Failback(String system) implements Event {}
+
+    /** This host knows neighbours or clients that the other servers should know, too. */
+    record ContactsFound(String text) implements Event {}
 
     /**
      * Another host claims a datum.

@@ -161,6 +161,12 @@ final class Holding {
         dueAt = now;
     }
 
+    /** Notes, for the status, that the datum failed while it was held. */
+    void failed(int count, String reason) {
+        aliveFailures = count;
+        lastFailure = reason;
+    }
+
     /** Returns whether {@code down} must start now. */
     boolean isDownDue(Moment now) {
         return isHeld() && !isAliveOrStarting() && !running && !dueAt.isAfter(now);

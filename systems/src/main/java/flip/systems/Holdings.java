@@ -189,11 +189,21 @@ final class Holdings {
         return ImmutableList.copyOf(holdings.values());
     }
 
-    /** Returns whether all that is held should be released, and each {@code down} has failed. */
+    /**
+     * Returns whether all that is held should be released, and each {@code down} has failed. Data
+     * with a fence never count so: a new incarnation would call that off.
+     */
     boolean isEachReleaseFailing() {
         return holdings.values().stream()
                 .filter(Holding::isHeld)
-                .allMatch(holding -> holding.downFailures() > 0);
+                .allMatch(
+                        holding ->
+                                holding.downFailures() > 0
+                                        && !holding.configuredDatum()
+                                                .spec()
+                                                .supervision()
+                                                .fence()
+                                                .isPresent());
     }
 
     /** Returns whether anything is held, or may be. */

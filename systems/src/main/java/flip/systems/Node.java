@@ -14,6 +14,7 @@ import flip.systems.catalog.CatalogCache;
 import flip.systems.catalog.CatalogReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
+import flip.systems.placement.Plan;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -131,12 +132,8 @@ public final class Node {
         } else if (event instanceof Event.RunsEnded runs) {
             runs.runOutcomes()
                     .forEach((run, runOutcome) -> reconciler.runEnded(now, run, runOutcome));
-        } else if (event instanceof Event.Lost lost) {
-            reconciler.lost(now, new DatumName(lost.system(), lost.datum()), lost.reason());
-        } else if (event instanceof Event.Found found) {
-            reconciler.found(new DatumName(found.system(), found.datum()));
-        } else if (event instanceof Event.Unfit unfit) {
-            reconciler.unfit(unfit.system(), unfit.unfit());
+        } else if (event instanceof Event.ContactsFound contacts) {
+            effects.addAll(membership.share(now, contacts.text()));
         } else if (event instanceof Event.Contested contested) {
             reconciler.contested(
                     now,
@@ -158,6 +155,8 @@ public final class Node {
             effects.addAll(membership.recover(now, recover.lost()));
         } else if (event instanceof Event.Leave) {
             leave(now);
+        } else {
+            reconciler.reported(now, event);
         }
     }
 
@@ -216,22 +215,11 @@ public final class Node {
      */
     private void send(Moment now, Effect.Send say, World world) {
         if (!outbox.canSend(say)) {
-            hold(say, world);
+            outbox.hold(say, world);
         } else if (say.to().equals(self)) {
             effects.addAll(membership.heardSelf(now, say.body()));
         } else {
             world.send(say.to(), membership.addHeader(now, say.to(), say.body()));
-        }
-    }
-
-    private void hold(Effect.Send say, World world) {
-        if (outbox.hold(say)) {
-            world.tell(
-                    new Notice.Warned(
-                            "the disk is slower than the cluster: "
-                                    + outbox.behind()
-                                    + " writes wait for it, and messages that wait for them get"
-                                    + " lost"));
         }
     }
 
@@ -393,6 +381,16 @@ public final class Node {
      */
     public ImmutableSet<DatumName> held(Set<DatumName> names) {
         return reconciler.settlement().held(names, membership.members(lastStep));
+    }
+
+    /** Fences that this server must run until {@link Event.Fenced}. */
+    public List<Fence> dueFences() {
+        return reconciler.fences().due();
+    }
+
+    /** Plan that is in force. */
+    public Plan plan() {
+        return reconciler.desiredState().plan();
     }
 
     /** View that this node acts on. */

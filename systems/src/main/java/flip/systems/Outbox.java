@@ -1,6 +1,7 @@
 package flip.systems;
 
 import flip.membership.Effect;
+import flip.membership.Notice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -67,5 +68,16 @@ final class Outbox {
     /** Number of states that wait for the disk. */
     long behind() {
         return promised - durable;
+    }
+
+    /** Keeps a message, and warns when messages begin to get lost. */
+    void hold(Effect.Send say, World world) {
+        if (hold(say)) {
+            world.tell(
+                    new Notice.Warned(
+                            "the disk is slower than the cluster: "
+                                    + behind()
+                                    + " writes wait for it, and messages that wait for them get lost"));
+        }
     }
 }

@@ -107,6 +107,15 @@ final class PendingGroup {
         unleasedUntil = Moment.later(unleasedUntil, leaseUntil);
     }
 
+    /** Notes that a held datum has failed so often in a row. The first retry does not wait. */
+    void failedWhileHeld(Moment now, int count, boolean last) {
+        Backoff backoff = new Backoff(placed.spec().retryDelay());
+        retryAt = count == 1 && !last ? now : now.plus(backoff.after(Math.max(1, count - 1)));
+        if (last) {
+            excludedUntil = now.plus(placed.spec().failureTimeout());
+        }
+    }
+
     Moment unleasedUntil() {
         return unleasedUntil;
     }

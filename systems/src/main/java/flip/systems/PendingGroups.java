@@ -3,6 +3,7 @@ package flip.systems;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -46,13 +47,16 @@ final class PendingGroups {
     }
 
     /**
-     * Returns whether one of these servers is up, and not excluded from the group. A replicated
-     * group is on all servers, so a new try here takes it from nobody.
+     * Returns whether one of these servers is up, not unfit, and not excluded from the group. A
+     * replicated group is on all servers, so a new try here takes it from nobody.
      */
     private boolean canAnotherHave(PlacedGroup placed, List<ServerId> servers) {
         return placed.spec().kind() != SystemSpec.Kind.REPLICATE
                 && servers.stream()
                         .filter(server -> !server.equals(self) && view.isUp(server))
+                        .filter(
+                                server ->
+                                        view.fitness(server, placed.spec().name()) != Fitness.UNFIT)
                         .anyMatch(
                                 server ->
                                         !view.isExcluded(
@@ -96,6 +100,7 @@ final class PendingGroups {
         return placed != null
                 && placed.group().equals(former.group())
                 && placed.spec().tool().equals(former.spec().tool())
+                && placed.spec().supervision().equals(former.spec().supervision())
                 && placed.spec().servers().contains(self);
     }
 

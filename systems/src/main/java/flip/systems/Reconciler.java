@@ -13,7 +13,6 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
-import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +37,8 @@ final class Reconciler {
     private final ReconcileTrigger trigger;
     private final LastWillTracker lastWill;
     private final Settlement settlement;
+    private final RunResults results;
+    private final Fences fences;
     private final WantedExclusions wantedExclusions;
     private final List<Action> actions = new ArrayList<>();
 
@@ -72,6 +73,7 @@ final class Reconciler {
         lastWill = new LastWillTracker(rules);
         settlement = new Settlement(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
+        fences = new Fences(self, actions);
         acquirer =
                 new Acquirer(
                         self,
@@ -81,9 +83,19 @@ final class Reconciler {
                         pendingGroups,
                         runs,
                         lastWill,
+                        fences,
                         actions);
         conflictResolver = new ConflictResolver(rules, actions);
         trigger = new ReconcileTrigger(now);
+        results =
+                new RunResults(
+                        desiredState,
+                        holdings,
+                        pendingGroups,
+                        acquirer,
+                        releaser,
+                        trigger,
+                        actions);
         holdings.sweep(leftBehind, foreign);
     }
 
@@ -127,64 +139,31 @@ final class Reconciler {
     /** Takes the outcome of a run. */
     void runEnded(Moment now, long id, RunOutcome runOutcome) {
         Run run = runs.ended(id);
-        DatumName name = new DatumName(run.system(), run.datum());
-        Holding holding =
-                holdings.find(name)
-                        .orElseThrow(() -> new AssertionError("a run without a holding: " + run));
-        Holding.RunResult result = holdings.ended(now, holding, run.verb(), runOutcome);
         if (!(runOutcome instanceof RunOutcome.Succeeded
                 || runOutcome instanceof RunOutcome.Unleased)) {
             lastWill.failed(run.tool());
         }
-        // A run that was ended because nobody needed it any more did not fail.
-        boolean failed =
-                result == Holding.RunResult.NOT_ACQUIRED
-                        || result == Holding.RunResult.NOT_RELEASED;
-        tell(
-                new Notice.ScriptRan(
-                        run.system(),
-                        run.datum(),
-                        run.verb().word(),
-                        runOutcome.took(),
-                        failed,
-                        runOutcome.reason(),
-                        holding.consequence(result)));
-        desiredState.plan().find(name).ifPresent(placed -> runEnded(now, placed, holding, result));
-        trigger.ended(name);
+        results.runEnded(now, run, runOutcome);
     }
 
-    /** Notes what that means for the group. It is held completely, or not at all. */
-    private void runEnded(
-            Moment now, PlacedGroup placed, Holding holding, Holding.RunResult result) {
-        switch (result) {
-            case ACQUIRED -> {
-                if (acquirer.isAlive(placed)) {
-                    pendingGroups.succeeded(placed);
-                }
-            }
-            case NOT_ACQUIRED -> {
-                pendingGroups.failed(
-                        now, placed, desiredState.history().previousOwners(holding.name()));
-                releaser.release(now, placed);
-            }
-            case UNLEASED -> {
-                pendingGroups.of(placed).unleased(holding.leasedUntil());
-                releaser.release(now, placed);
-            }
-            case DOWN_DUE, RELEASED, NOT_RELEASED -> {}
+    /** Takes what this host, or its operator, reports. Other events change nothing. */
+    void reported(Moment now, Event event) {
+        if (event instanceof Event.Lost lost) {
+            results.lost(now, new DatumName(lost.system(), lost.datum()), lost.reason());
+        } else if (event instanceof Event.Failed failed) {
+            results.failed(now, new DatumName(failed.system(), failed.datum()), failed.reason());
+        } else if (event instanceof Event.Found found) {
+            found(new DatumName(found.system(), found.datum()));
+        } else if (event instanceof Event.Checked checked) {
+            wantedExclusions.fitness(checked.system()).checked(checked.fitness(), checked.reason());
+            trigger.change();
+        } else if (event instanceof Event.Failback failback) {
+            wantedExclusions.fitness(failback.system()).failback();
+            trigger.change();
+        } else if (event instanceof Event.Fenced fenced) {
+            fences.succeeded(fenced.fence());
+            trigger.change();
         }
-    }
-
-    /** Releases a datum that may be gone. The plan decides whether it is acquired again. */
-    void lost(Moment now, DatumName name, String reason) {
-        holdings.find(name)
-                .filter(holding -> holding.state() == HoldingState.ALIVE)
-                .ifPresent(
-                        holding -> {
-                            tell(new Notice.Warned(name + " is lost: " + reason));
-                            holdings.release(now, holding);
-                            trigger.ended(name);
-                        });
     }
 
     /** Releases a datum that somebody else put on this host, if it belongs to another server. */
@@ -194,12 +173,6 @@ final class Reconciler {
             desiredState.plan().configured(name).ifPresent(holdings::sweepForeign);
             trigger.change();
         }
-    }
-
-    /** Notes whether this host can hold data of a system at all. */
-    void unfit(String system, boolean unfit) {
-        wantedExclusions.unfit(system, unfit);
-        trigger.change();
     }
 
     /** Takes the claim of a rival to a datum. */
@@ -243,7 +216,9 @@ final class Reconciler {
             if (swept && settlement.update(snapshot)) {
                 actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
             }
-            if (wantedExclusions.update(now, swept)) {
+            boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
+            Moment wakeAt = leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up);
+            if (wantedExclusions.update(now, swept, fences.remarks())) {
                 // Before the next incarnation begins, which must know its exclusions.
                 int released = actions.indexOf(new Action.ReportReleased());
                 actions.add(
@@ -251,7 +226,8 @@ final class Reconciler {
                         new Action.Exclude(wantedExclusions.latest()));
             }
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
-            Moment wakeAt = pendingGroups.wakeAt(now);
+            wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
+            wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
             wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
             trigger.done(now, snapshot, isDone(), wakeAt, shortLease);
         }
@@ -276,8 +252,9 @@ final class Reconciler {
         } else if (!trigger.wasLeased() && snapshot.isLeased(now)) {
             pendingGroups.restartWaiting(now);
         }
-        releaser.start(now, snapshot);
+        releaser.start(now, snapshot, releasingAll);
         if (all) {
+            fences.update(now, desiredState.plan(), snapshot);
             acquirer.start(now, snapshot, isLiving(snapshot));
             actions.add(new Action.Await(pendingGroups.awaited()));
             holdings.all().forEach(holding -> forgetOldFailure(now, holding));
@@ -330,6 +307,7 @@ final class Reconciler {
                 && !desiredState.isPlanMissing()
                 && settlement.epoch() == desiredState.view().epoch()
                 && !holdings.isAnythingToBeReleased()
+                && !fences.isAnyOpen()
                 && acquirer.isDone();
     }
 
@@ -397,5 +375,9 @@ final class Reconciler {
 
     Settlement settlement() {
         return settlement;
+    }
+
+    Fences fences() {
+        return fences;
     }
 }

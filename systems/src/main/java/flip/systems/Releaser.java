@@ -1,12 +1,15 @@
 package flip.systems;
 
+import com.google.common.collect.Comparators;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
+import java.time.Duration;
 import java.util.List;
 
 /** Releases data that this server holds and must not hold. {@code down} runs until it succeeds. */
@@ -98,9 +101,11 @@ final class Releaser {
     }
 
     /** Starts every {@code down} that is due and has a free run. */
-    void start(Moment now, MembershipSnapshot snapshot) {
+    void start(Moment now, MembershipSnapshot snapshot, boolean all) {
+        Duration jobs =
+                snapshot.isLeased(now) && snapshot.isUp(self) ? timeOfJobs(all) : Duration.ZERO;
         for (Holding holding : holdings.toBeReleased()) {
-            if (!holding.isDownDue(now)) {
+            if (!holding.isDownDue(now) || waitsFor(jobs, holding, all)) {
                 continue; // First, because thousands may wait for their ends.
             }
             boolean urgent = isUrgent(holding, snapshot.isLeased(now));
@@ -120,5 +125,34 @@ final class Releaser {
         return !leased
                 && holding.state() != HoldingState.UNKNOWN
                 && desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP;
+    }
+
+    /** Longest time that the jobs which leave this server may take to end. */
+    private Duration timeOfJobs(boolean all) {
+        return holdings.toBeReleased().stream()
+                .filter(it -> isJob(it) && it.downFailures() == 0 && leaves(it, all))
+                .map(it -> it.configuredDatum().spec().timeout())
+                .reduce(Duration.ZERO, Comparators::max);
+    }
+
+    /**
+     * The next owners wait until this server has released everything (R11). So other data stay
+     * while a job ends, unless their next owner would not wait for that long.
+     */
+    private boolean waitsFor(Duration jobs, Holding holding, boolean all) {
+        if (jobs.isZero() || isJob(holding) || !leaves(holding, all)) {
+            return false;
+        }
+        SystemSpec spec = desiredState.spec(holding.configuredDatum());
+        return spec.policy() == SystemSpec.NoQuorumPolicy.STOP
+                || spec.handoverTimeout().compareTo(jobs.multipliedBy(2)) > 0;
+    }
+
+    private boolean leaves(Holding holding, boolean all) {
+        return holding.isAcquiredHere() && (all || !desiredState.isGivenHere(holding.name()));
+    }
+
+    private static boolean isJob(Holding holding) {
+        return holding.configuredDatum().spec().tool().name(Verb.DOWN).equals(Tool.JOBS);
     }
 }

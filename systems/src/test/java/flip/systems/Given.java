@@ -18,6 +18,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
 import java.time.Duration;
@@ -96,7 +97,8 @@ public final class Given {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(60),
                 Duration.ofSeconds(30),
-                8);
+                8,
+                Supervision.NONE);
     }
 
     static SystemSpec stopping(SystemSpec spec) {
@@ -150,7 +152,8 @@ public final class Given {
                 spec.retryDelay(),
                 spec.failureTimeout(),
                 spec.handoverTimeout(),
-                parallel);
+                parallel,
+                spec.supervision());
     }
 
     public static Catalog catalog(Collection<Server> servers, SystemSpec... specs) {
@@ -194,7 +197,8 @@ public final class Given {
                 spec.retryDelay(),
                 spec.failureTimeout(),
                 spec.handoverTimeout(),
-                spec.parallel());
+                spec.parallel(),
+                spec.supervision());
     }
 
     /** System of all these catalogs. */

@@ -14,7 +14,6 @@ import flip.membership.Notice;
 import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.Catalog;
-import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
 import java.util.List;
@@ -27,7 +26,7 @@ class LostDatumTest {
     private static final Catalog CATALOG = catalog(SERVERS, driven(SCRIPTS, "ip_driver"));
 
     private static List<String> loses(Stage stage, String datum) {
-        stage.reconciler.lost(stage.now(), new DatumName("ip", datum), "somebody took it");
+        stage.reconciler.reported(stage.now(), new Event.Lost("ip", datum, "somebody took it"));
         return stage.reconcile();
     }
 

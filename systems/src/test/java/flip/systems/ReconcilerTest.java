@@ -368,12 +368,13 @@ class ReconcilerTest {
         stage.reconcile();
         assertThat(stage.notices)
                 .containsExactly(
-                        new Notice.Assigned(1, "ip", "1", "a", ""),
-                        new Notice.Assigned(1, "ip", "2", "b", ""));
+                        new Notice.Assigned(1, "ip", "1", "a", "", ""),
+                        new Notice.Assigned(1, "ip", "2", "b", "", ""));
 
         stage.installs(view(2, CATALOG, "b", "c"), CATALOG);
         stage.reconcile();
-        assertThat(stage.notices).containsExactly(new Notice.Assigned(2, "ip", "1", "b", "a"));
+        assertThat(stage.notices)
+                .containsExactly(new Notice.Assigned(2, "ip", "1", "b", "a", "a is down"));
 
         Catalog empty = catalog(1, SERVERS);
         stage.installs(view(3, empty, "a", "b", "c"), empty);

@@ -4,6 +4,7 @@ import static flip.systems.Given.documented;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogReader;
 import java.time.Duration;
@@ -32,13 +33,13 @@ class UnfitHostTest {
         int runs = all.house("flip").runs.size();
 
         all.house("flip1").starts(catalog, NONE, Rules.ALL);
-        all.house("flip1").step(new Event.Unfit("ip", true));
+        all.house("flip1").step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
         all.passes(Duration.ofSeconds(30));
 
         assertThat(all.table()).isEqualTo(both);
         assertThat(all.house("flip").runs).hasSize(runs);
 
-        all.house("flip1").step(new Event.Unfit("ip", false));
+        all.house("flip1").step(new Event.Checked("ip", Fitness.FIT, ""));
         all.until(() -> all.table().contains("192.168.0.1 flip1"));
     }
 }

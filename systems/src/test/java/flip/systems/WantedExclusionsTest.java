@@ -46,28 +46,16 @@ class WantedExclusionsTest {
     @Test
     void aServerOnWhichManyGroupsFailAsksForNothingOfTheSystem() {
         plan().ours().forEach(this::fail);
-        wanted.update(at(1), true);
+        wanted.update(at(1), true, List.of());
 
         assertThat(wanted.latest()).containsExactly(new Exclusion(id("a"), "ip", Exclusion.ALL));
         assertThat(plan(wanted.latest().get(0)).ours()).isEmpty();
     }
 
     @Test
-    void aHostThatCannotHoldASystemAsksForNothingOfItUntilItCan() {
-        plan().ours().stream().limit(3).forEach(this::fail);
-        wanted.unfit("ip", true);
-        assertThat(wanted.update(at(1), true)).isTrue();
-        assertThat(wanted.latest()).containsExactly(new Exclusion(id("a"), "ip", Exclusion.ALL));
-
-        wanted.unfit("ip", false);
-        assertThat(wanted.update(at(1), true)).isTrue();
-        assertThat(wanted.latest()).hasSize(3);
-    }
-
-    @Test
     void aServerOnWhichAFewGroupsFailKeepsTheOthers() {
         plan().ours().stream().limit(3).forEach(this::fail);
-        wanted.update(at(1), true);
+        wanted.update(at(1), true, List.of());
 
         Plan next = plan(wanted.latest().toArray(Exclusion[]::new));
         assertThat(next.ours()).hasSize(MANY / 2 - 3);

@@ -128,6 +128,9 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (uri.path().equals(RECOVER) && method.equals(HttpMethod.POST)) {
             return recover(request.content().toString(StandardCharsets.UTF_8));
         }
+        if (uri.path().equals("/v1/failback") && method.equals(HttpMethod.POST)) {
+            return Answer.json(HttpResponseStatus.OK, GSON.toJson(source.failback()));
+        }
         if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
             return Answer.failure(
                     HttpResponseStatus.METHOD_NOT_ALLOWED,
@@ -143,6 +146,11 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
                 List<String> up = parameters.getOrDefault("up", List.of());
                 yield Answer.json(HttpResponseStatus.OK, source.plan(down, up));
             }
+            case "/v1/events" -> {
+                String after = uri.parameters().getOrDefault("after", List.of("0")).get(0);
+                yield Answer.json(
+                        HttpResponseStatus.OK, GSON.toJson(source.events(Long.parseLong(after))));
+            }
             case "/v1/debug/dump" ->
                     new Answer(
                             HttpResponseStatus.OK,
@@ -157,7 +165,7 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
                                     HttpResponseStatus.NOT_FOUND,
                                     "not_found",
                                     "there is no such path; the paths are /v1/status, /v1/plan,"
-                                            + " /v1/recover, /v1/debug/dump, /health and"
+                                            + " /v1/events, /v1/failback, /v1/recover, /v1/debug/dump, /health and"
                                             + " /health/SYSTEM/DATUM",
                                     uri.path());
         };

@@ -30,4 +30,10 @@ public interface AdminSource {
 
     /** Reports the state of the latest recovery order. */
     RecoveryReport recovery();
+
+    /** Returns the first events after the one with that id, oldest first. Ask again for more. */
+    List<PastEvent> events(long afterId);
+
+    /** Lets the data return that wait for a failback to this server. Returns their systems. */
+    List<String> failback();
 }

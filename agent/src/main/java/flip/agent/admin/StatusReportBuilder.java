@@ -12,7 +12,9 @@ import flip.agent.admin.StatusReport.Quorum;
 import flip.agent.admin.StatusReport.ServerReport;
 import flip.agent.admin.StatusReport.SystemReport;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.Remark;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import java.util.ArrayList;
@@ -58,8 +60,24 @@ public final class StatusReportBuilder {
                                         .forEach(
                                                 (id, it) ->
                                                         addGroup(status, name, id, it, problems)));
+        List<String> warnings = new ArrayList<>(agentPart.warnings());
+        List<String> troubles = new ArrayList<>(agentPart.troubles());
+        for (Remark remark : status.view().remarks()) {
+            if (remark.fitness() != Fitness.FIT) {
+                (remark.fitness() == Fitness.WAITING ? warnings : problems).add(remark.sentence());
+            }
+            if (remark.server().equals(status.self())) {
+                troubles.remove(remark.text());
+            }
+        }
         for (Exclusion exclusion : status.view().exclusions()) {
             boolean all = exclusion.group().equals(Exclusion.ALL);
+            if (Remark.in(exclusion).isPresent()
+                    || (all
+                            && status.view().fitness(exclusion.server(), exclusion.system())
+                                    != Fitness.FIT)) {
+                continue;
+            }
             problems.add(
                     "%s is not given to %s%s"
                             .formatted(
@@ -80,7 +98,7 @@ public final class StatusReportBuilder {
                                                 + rival));
         addDrivers(agentPart, problems);
         agentPart.diskTrouble().ifPresent(problems::add);
-        problems.addAll(agentPart.troubles());
+        problems.addAll(troubles);
         Map<String, Long> counters = new TreeMap<>(agentPart.counters());
         counters.put("contested", status.contested());
         return new StatusReport(
@@ -88,7 +106,7 @@ public final class StatusReportBuilder {
                 agentPart.agent(),
                 quorum ? problems.isEmpty() ? Health.HEALTHY : Health.DEGRADED : Health.NO_QUORUM,
                 problems,
-                agentPart.warnings(),
+                warnings,
                 lower(status.phase()),
                 hex(status.incarnation().identity()),
                 status.incarnation().number(),

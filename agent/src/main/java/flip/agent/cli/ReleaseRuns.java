@@ -1,8 +1,10 @@
 package flip.agent.cli;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multimaps;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.health.Plugins;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.systems.Run;
@@ -26,12 +28,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Runs {@code down} for data that an agent left. Each system limits how many run at a time. */
 final class ReleaseRuns implements AutoCloseable {
     private final ScriptRunner runner;
     private final DriverRegistry drivers;
     private final ReleaseList left;
+    private final Supplier<Plugins> plugins;
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
     private final Map<String, ExecutorService> turns = new LinkedHashMap<>();
@@ -40,6 +44,7 @@ final class ReleaseRuns implements AutoCloseable {
         this.runner = runner;
         this.drivers = drivers;
         this.left = left;
+        this.plugins = Suppliers.memoize(() -> Plugins.load(left.releaseTarget().pluginsDir()));
         Path dataDir = left.releaseTarget().dataDir();
         this.workingDirectory = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
     }
@@ -86,7 +91,7 @@ final class ReleaseRuns implements AutoCloseable {
             Optional<String> reason =
                     configuredDatum.spec().tool() instanceof Tool.Driver driver
                             ? released(configuredDatum, driver)
-                            : failure(runner.run(run(configuredDatum), sink).join());
+                            : failure(start(run(configuredDatum), sink).join());
             failure = failure.or(() -> reason);
         }
         return failure;
@@ -142,5 +147,11 @@ final class ReleaseRuns implements AutoCloseable {
                 system.timeout(),
                 true,
                 ScriptRun.NO_LEASE);
+    }
+
+    private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
+        return run.script().startsWith(Tool.PLUGIN)
+                ? plugins.get().run(run)
+                : runner.run(run, sink);
     }
 }

@@ -29,6 +29,7 @@ record ReleaseTarget(
         String because,
         Path dataDir,
         ScriptsDirs scriptsDirs,
+        Path pluginsDir,
         Optional<Catalog> catalog,
         String trouble) {
     private static final String AS_ASKED = "as asked";
@@ -72,6 +73,7 @@ record ReleaseTarget(
                     because,
                     settings.dataDir(),
                     settings.scriptsDirs(),
+                    settings.pluginsDir(),
                     Optional.of(settings.catalog()),
                     "");
         }
@@ -84,6 +86,7 @@ record ReleaseTarget(
                         asked.isPresent() ? AS_ASKED : BY_DATA_DIR,
                         dataDir,
                         OfferedPrograms.notedDirs(dataDir).orElse(fallbackPaths.scriptsDirs()),
+                        fallbackPaths.pluginsDir(),
                         Optional.empty(),
                         readResult.errors());
             }

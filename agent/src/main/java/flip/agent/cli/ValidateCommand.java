@@ -3,10 +3,20 @@ package flip.agent.cli;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.Guarantees;
+import flip.agent.config.HostNeeds;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.config.Settings;
+import flip.agent.config.json.Problem;
+import flip.agent.health.Plugins;
+import flip.agent.host.Interfaces;
+import flip.agent.script.ScriptFolders;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,7 +48,7 @@ final class ValidateCommand implements Callable<Integer> {
     private boolean strict;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Anyone(), strict);
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
@@ -52,11 +62,44 @@ final class ValidateCommand implements Callable<Integer> {
                 err.flush();
                 return ExitCode.FAILED;
             }
+            List<Problem> missing = missing(accepted.settings());
+            if (!missing.isEmpty()) {
+                missing.forEach(problem -> err.println(problem.report()));
+                err.flush();
+                return ExitCode.FAILED;
+            }
             out.println(file + " can be used");
             Guarantees.of(accepted.settings().catalog()).sentences().forEach(out::println);
             out.flush();
             return 0;
         }
         return ExitCode.FAILED;
+    }
+
+    private List<Problem> missing(Settings settings) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return List.of(); // A pipe cannot be read again, and has no folder of scripts.
+        }
+        ScriptFolders folders =
+                new ScriptFolders(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
+        return HostNeeds.of(
+                file,
+                settings,
+                (kind, name) ->
+                        switch (kind) {
+                            case INTERFACE ->
+                                    Interfaces.main(name).isPresent()
+                                            ? Optional.empty()
+                                            : Optional.of(
+                                                    "this host has no interface "
+                                                            + name
+                                                            + ": `ip link` lists them");
+                            case PLUGIN -> Plugins.load(settings.pluginsDir()).whyNotCheck(name);
+                            default ->
+                                    folders.find(name)
+                                                    instanceof ScriptFolders.Found.Nothing nothing
+                                            ? Optional.of(nothing.reason())
+                                            : Optional.empty();
+                        });
     }
 }

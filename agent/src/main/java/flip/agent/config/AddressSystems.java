@@ -1,13 +1,10 @@
 package flip.agent.config;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.net.InetAddresses;
@@ -39,23 +36,7 @@ import java.util.regex.Pattern;
 final class AddressSystems {
     private static final Pattern TOOL = Pattern.compile("(.*/)?ip_(up|driver)(\\.sh)?");
 
-    private static final ConfigKeys CONFIG =
-            new ConfigKeys(
-                    "the config for ip_up and ip_driver",
-                    ImmutableSortedSet.of("interface", "prefix", "routes", "kernel_lease"),
-                    ImmutableSortedMap.of());
-
-    private static final CharMatcher NOT_IN_AN_INTERFACE = CharMatcher.anyOf("\"\\*/");
     private static final Pattern PREFIX = Pattern.compile("[1-9][0-9]{0,2}");
-
-    /** Routes that both {@code ip} and {@code ip_driver} read. */
-    private static final Pattern ROUTES =
-            Pattern.compile(
-                    " *ROUTE( *, *ROUTE)* *"
-                            .replace(
-                                    "ROUTE",
-                                    "(default|[0-9.]+(/[0-9]+)?)"
-                                            + "( +(via +[0-9.]+|(table|metric) +[0-9]+|onlink))*"));
 
     /**
      * Most addresses for scripts. On two cores, three servers acquired 300 in five seconds, and
@@ -120,12 +101,12 @@ final class AddressSystems {
 
     private void checkSystem(String system, Json.Members spec, Json.Members shared) {
         Json.Members own = spec.object("config");
-        checkConfig(own);
+        AddressConfig.check(own, problems);
         Json.Members config = CanonicalJson.merged(shared, own);
         ImmutableMap.Builder<ServerId, Json.Members> configs = ImmutableMap.builder();
         for (ServerEntry server : servers) {
             Json.Members overrides = server.overrides().object(system);
-            checkConfig(overrides);
+            AddressConfig.check(overrides, problems);
             if (server.systems().contains(system)) {
                 configs.put(server.id(), CanonicalJson.merged(config, overrides));
             }
@@ -142,30 +123,6 @@ final class AddressSystems {
         }
     }
 
-    private void checkConfig(Json.Members config) {
-        CONFIG.check(config, problems);
-        config.find("interface")
-                .filter(name -> NOT_IN_AN_INTERFACE.matchesAnyOf(name.scalar().orElse("")))
-                .ifPresent(
-                        name ->
-                                problems.error(
-                                        name.position(),
-                                        ProblemText.shown(name)
-                                                + " cannot be the name of an interface",
-                                        "Write one without quotes, backslashes, asterisks and slashes."));
-        Optional<Json> routes = config.find("routes");
-        if (routes.isPresent()
-                && !(routes.get() instanceof Json.Text text
-                        && ROUTES.matcher(text.value()).matches())) {
-            problems.error(
-                    routes.get().position(),
-                    ProblemText.shown(routes.get()) + " is no list of routes",
-                    "Write them as for `ip route add`, in one text, with commas between them, such as"
-                            + " \"default via 192.0.2.1 table 100\". Only via, table, metric and"
-                            + " onlink are known.");
-        }
-    }
-
     /**
      * Checks data.
      *
@@ -178,7 +135,7 @@ final class AddressSystems {
                 checkDatum(system, text, configs);
             } else if (datum instanceof Json.Members members) {
                 Json.Members own = members.object("config");
-                checkConfig(own);
+                AddressConfig.check(own, problems);
                 Map<ServerId, Json.Members> merged =
                         own.members().isEmpty()
                                 ? configs

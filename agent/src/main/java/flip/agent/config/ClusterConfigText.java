@@ -24,6 +24,7 @@ final class ClusterConfigText {
                     .put("/servers/*", ConfigKeys.SERVER.known())
                     .put("/cluster", ConfigKeys.CLUSTER.known())
                     .put("/cluster/system/*", ConfigKeys.SYSTEM.known())
+                    .put("/cluster/system/*/health/*", ConfigKeys.HEALTH_CHECK.known())
                     .put("/cluster/system/*/data/*", ConfigKeys.DATUM.known())
                     .put("/cluster/system/*/data/*/group/*", ConfigKeys.GROUP_MEMBER.known())
                     .buildOrThrow();
@@ -53,12 +54,21 @@ final class ClusterConfigText {
         Optional<ImmutableSortedSet<String>> keys = Optional.ofNullable(KNOWN.get(path));
         ImmutableList.Builder<Json.Member> members = ImmutableList.builder();
         for (Json.Member member : object.members()) {
-            if (keys.isEmpty() || keys.get().contains(member.key())) {
+            if (keys.isEmpty()
+                    || (keys.get().contains(member.key()) && !isAutomaticFailback(member))) {
                 String below = path + "/" + (keys.isEmpty() ? "*" : member.key());
                 Json kept = known(member.value(), below);
                 members.add(new Json.Member(member.key(), member.position(), kept));
             }
         }
         return new Json.Members(object.position(), members.build());
+    }
+
+    /**
+     * Earlier versions accept this default, and leave it out. An upgrade must not change a digest.
+     */
+    private static boolean isAutomaticFailback(Json.Member member) {
+        return member.key().equals("failback")
+                && member.value().scalar().equals(Optional.of("auto"));
     }
 }

@@ -1,23 +1,19 @@
 package flip.agent.config;
 
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
-import java.util.Optional;
 
 /**
  * Keys that one kind of object in the configuration may have.
  *
  * @param of the kind of object, for a sentence
  * @param known keys of this version
- * @param later keys of later versions, each with the one value that is accepted already, because it
- *     describes what this version does. Empty when no value is accepted
+ * @param later keys of later versions
  */
-record ConfigKeys(
-        String of, ImmutableSortedSet<String> known, ImmutableSortedMap<String, String> later) {
+record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSet<String> later) {
     /** Keys of one server. They may differ between servers, and are never sent to others. */
     static final ImmutableSortedSet<String> OWN =
             ImmutableSortedSet.of(
@@ -31,6 +27,7 @@ record ConfigKeys(
                     "data_dir",
                     "scripts_dir",
                     "programs",
+                    "plugins_dir",
                     "bind",
                     "admin");
 
@@ -52,7 +49,7 @@ record ConfigKeys(
             new ConfigKeys(
                     "the configuration",
                     ImmutableSortedSet.copyOf(Sets.union(OWN, SHARED)),
-                    ImmutableSortedMap.of("plugins_dir", ""));
+                    ImmutableSortedSet.of());
 
     static final ConfigKeys SERVER =
             keys("a server", "ip", "port", "systems", "priority", "voter", "weight", "config");
@@ -60,34 +57,51 @@ record ConfigKeys(
     static final ConfigKeys CLUSTER = keys("cluster", "config", "system");
 
     static final ConfigKeys SYSTEM =
-            new ConfigKeys(
+            keys(
                     "a system",
-                    ImmutableSortedSet.of(
-                            "type",
-                            "data",
-                            "alive",
-                            "down",
-                            "driver",
-                            "kernel_lease",
-                            "config",
-                            "no_quorum_policy",
-                            "conflict",
-                            "timeout",
-                            "retries",
-                            "retry_delay",
-                            "failure_timeout",
-                            "handover_timeout",
-                            "parallel"),
-                    ImmutableSortedMap.<String, String>naturalOrder()
-                            .put("announce", "")
-                            .put("change", "")
-                            .put("check", "")
-                            .put("check_interval", "")
-                            .put("failback", "auto")
-                            .put("fence", "")
-                            .put("health", "")
-                            .put("run", "")
-                            .buildOrThrow());
+                    "type",
+                    "data",
+                    "alive",
+                    "down",
+                    "driver",
+                    "kernel_lease",
+                    "config",
+                    "no_quorum_policy",
+                    "conflict",
+                    "timeout",
+                    "retries",
+                    "retry_delay",
+                    "failure_timeout",
+                    "handover_timeout",
+                    "parallel",
+                    "health",
+                    "when_all_fail",
+                    "failback",
+                    "check",
+                    "check_interval",
+                    "run",
+                    "restart",
+                    "change",
+                    "fence",
+                    "fence_timeout");
+
+    static final ConfigKeys HEALTH_CHECK =
+            keys(
+                    "a health check",
+                    "http",
+                    "tcp",
+                    "process",
+                    "ping",
+                    "file",
+                    "command",
+                    "interface",
+                    "plugin",
+                    "exists",
+                    "interval",
+                    "timeout",
+                    "rise",
+                    "fall",
+                    "then");
 
     static final ConfigKeys DATUM = keys("a datum", "id", "prefer", "config", "group");
 
@@ -97,27 +111,20 @@ record ConfigKeys(
             new ConfigKeys(
                     "admin",
                     ImmutableSortedSet.of("socket"),
-                    ImmutableSortedMap.of("group", "", "http", ""));
+                    ImmutableSortedSet.of("group", "http"));
 
     /** Reports the keys of an object that this version does not know. */
     void check(Json.Members object, Problems problems) {
         for (Json.Member member : object.members()) {
             String key = member.key();
-            String works = later.getOrDefault(key, "");
-            boolean accepted =
-                    !works.isEmpty() && member.value().scalar().equals(Optional.of(works));
-            if (known.contains(key) || accepted) {
+            if (known.contains(key)) {
                 continue;
             }
-            if (later.containsKey(key)) {
+            if (later.contains(key)) {
                 problems.error(
                         member.position(),
                         "this version does not support \"" + key + "\"",
-                        works.isEmpty()
-                                ? "Remove it."
-                                : "Remove it, or write "
-                                        + works
-                                        + ", which is what this version does.");
+                        "Remove it.");
             } else {
                 problems.useless(
                         member.position(),
@@ -128,7 +135,7 @@ record ConfigKeys(
         }
     }
 
-    private static ConfigKeys keys(String of, String... known) {
-        return new ConfigKeys(of, ImmutableSortedSet.copyOf(known), ImmutableSortedMap.of());
+    static ConfigKeys keys(String of, String... known) {
+        return new ConfigKeys(of, ImmutableSortedSet.copyOf(known), ImmutableSortedSet.of());
     }
 }

@@ -127,6 +127,7 @@ public final class ConfigurationFile {
                         own.logLevel(),
                         dataDir,
                         own.scriptsDirs(),
+                        own.pluginsDir(),
                         own.bind().orElse(here.host()),
                         own.adminSocket()
                                 .orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone)),

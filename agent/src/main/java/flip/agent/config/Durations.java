@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads and writes durations: a number of milliseconds, or a number with its unit. */
-final class Durations {
+public final class Durations {
     /** Longest duration. Sums of a few of these fit every clock. */
     static final Duration LONGEST = Duration.ofDays(30);
 
@@ -18,20 +18,27 @@ final class Durations {
                     + " \"1m\", \"2 h\".";
 
     private static final Pattern SPELLING =
-            Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?) ?(ms|s|m|h|d)");
+            Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?) ?(ms|s|min|m|h|d)");
 
     private static final Map<String, Duration> UNITS =
             Map.of(
-                    "ms", Duration.ofMillis(1),
-                    "s", Duration.ofSeconds(1),
-                    "m", Duration.ofMinutes(1),
-                    "h", Duration.ofHours(1),
-                    "d", Duration.ofDays(1));
+                    "ms",
+                    Duration.ofMillis(1),
+                    "s",
+                    Duration.ofSeconds(1),
+                    "m",
+                    Duration.ofMinutes(1),
+                    "min",
+                    Duration.ofMinutes(1),
+                    "h",
+                    Duration.ofHours(1),
+                    "d",
+                    Duration.ofDays(1));
 
     private Durations() {}
 
     /** Reads a duration in whole milliseconds. Empty when the value is not a duration. */
-    static Optional<Duration> of(Json value) {
+    public static Optional<Duration> of(Json value) {
         if (value instanceof Json.Amount number) {
             return millis(new BigDecimal(number.spelling()));
         }

@@ -11,12 +11,16 @@ import java.util.Optional;
  * @param dataDir if the file names one
  * @param scriptsDirs of the file, or the default ones
  */
-public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scriptsDirs) {
+public record FallbackPaths(
+        Path folder, Optional<Path> dataDir, ScriptsDirs scriptsDirs, Path pluginsDir) {
 
     /** Default paths of this file. */
     static FallbackPaths usual(Path file) {
         return new FallbackPaths(
-                DefaultPaths.folder(file), Optional.empty(), DefaultPaths.scriptsDirs(file));
+                DefaultPaths.folder(file),
+                Optional.empty(),
+                DefaultPaths.scriptsDirs(file),
+                DefaultPaths.folder(file).resolve("plugins"));
     }
 
     /** Paths in the file, with defaults for those that are missing or wrong. */
@@ -25,7 +29,8 @@ public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scr
         return new FallbackPaths(
                 usual.folder,
                 own.dataDir(),
-                own.scriptsDirs().folders().isEmpty() ? usual.scriptsDirs : own.scriptsDirs());
+                own.scriptsDirs().folders().isEmpty() ? usual.scriptsDirs : own.scriptsDirs(),
+                own.pluginsDir());
     }
 
     /**

@@ -7,6 +7,7 @@ import flip.agent.config.json.Problem;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.Server;
+import flip.systems.catalog.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -61,8 +62,17 @@ final class HostSafety {
                         .as(Json.Members.class)
                         .flatMap(spec -> spec.find(key))
                         .flatMap(value -> value.as(Json.Text.class))
-                        .filter(name -> !offered.offers(name.value()))
+                        .filter(
+                                name ->
+                                        name.value().startsWith("/")
+                                                && !offered.offers(name.value()))
                         .ifPresent(this::unlisted);
+            }
+            for (Json value : SupervisionReader.programs((Json.Members) system.value())) {
+                Program program = SupervisionReader.program(value);
+                if (program.arguments().isEmpty() && !offered.offers(program.name())) {
+                    unlisted(new Json.Text(value.position(), program.name()));
+                }
             }
         }
     }

@@ -42,6 +42,7 @@ final class LocalSettingsReader {
             Level logLevel,
             Optional<Path> dataDir,
             ScriptsDirs scriptsDirs,
+            Path pluginsDir,
             Optional<String> bind,
             Optional<Path> adminSocket) {}
 
@@ -59,6 +60,7 @@ final class LocalSettingsReader {
                 file.choice("log_level", LEVELS).orElse(Level.INFO),
                 file.path("data_dir", folder),
                 new ScriptsDirs(dirs.folders(), dirs.owners(), programs()),
+                file.path("plugins_dir", folder).orElse(folder.resolve("plugins")),
                 bind(),
                 adminSocket());
     }

@@ -19,6 +19,7 @@ public final class RestartKeys {
         keys.put("data_dir", Settings::dataDir);
         keys.put("scripts_dir", settings -> settings.scriptsDirs().folders());
         keys.put("programs", settings -> settings.scriptsDirs().programs());
+        keys.put("plugins_dir", Settings::pluginsDir);
         keys.put("admin.socket", Settings::adminSocket);
         boolean moved = !server(running).host().equals(server(read).host());
         keys.put(moved ? server + "ip" : "bind", Settings::bindHost);

@@ -16,6 +16,7 @@ import org.slf4j.event.Level;
  * @param logLevel of the log
  * @param dataDir folder of the persistent state
  * @param scriptsDirs folders of the scripts
+ * @param pluginsDir folder of the plugins; it may be missing
  * @param bindHost address on which to listen, or a name of this host
  * @param adminSocket path of the management socket
  * @param catalog the cluster's part
@@ -27,6 +28,7 @@ public record Settings(
         Level logLevel,
         Path dataDir,
         ScriptsDirs scriptsDirs,
+        Path pluginsDir,
         String bindHost,
         Path adminSocket,
         Catalog catalog,

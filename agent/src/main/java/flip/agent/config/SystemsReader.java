@@ -12,6 +12,7 @@ import flip.agent.config.json.Problems;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -116,14 +117,25 @@ final class SystemsReader {
                         servers.stream().map(entry -> entry.id().value()).toList(),
                         config,
                         configs);
+        boolean job = fields.has("run");
+        ImmutableList<DataGroup> groups =
+                data.read(
+                        job && !fields.has("data")
+                                ? ImmutableList.of(new Json.Text(member.position(), name))
+                                : fields.items("data", "Write a list."));
+        SystemSpec.NoQuorumPolicy policy =
+                fields.choice("no_quorum_policy", POLICIES)
+                        .orElse(
+                                job
+                                        ? SystemSpec.NoQuorumPolicy.STOP
+                                        : SystemSpec.NoQuorumPolicy.FREEZE);
         return new SystemSpec(
                 name,
                 kind,
-                data.read(fields.items("data", "Write a list.")),
+                groups,
                 carriers,
                 tool.read(),
-                fields.choice("no_quorum_policy", POLICIES)
-                        .orElse(SystemSpec.NoQuorumPolicy.FREEZE),
+                policy,
                 fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD),
                 fields.duration("timeout", SHORTEST).orElse(Duration.ofSeconds(10)),
                 fields.whole("retries", 0, 1000).orElse(3L).intValue(),
@@ -132,7 +144,8 @@ final class SystemsReader {
                 fields.duration("handover_timeout", Duration.ZERO).orElse(Duration.ofSeconds(30)),
                 fields.whole("parallel", 1, MOST_PARALLEL)
                         .orElse(tool.isDriver() ? PARALLEL_REQUESTS : 8L)
-                        .intValue());
+                        .intValue(),
+                new SupervisionReader(fields).read(kind, policy));
     }
 
     /** Servers that carry the system, in the order of the roster. */

@@ -5,6 +5,7 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
+import java.util.stream.Stream;
 
 /**
  * Reads what acquires and releases the data of a system: {@code alive} and {@code down}, or a
@@ -33,6 +34,17 @@ public final class ToolReader {
     }
 
     Tool read() {
+        if (fields.has("run")) {
+            Stream.of("alive", "down", DRIVER)
+                    .filter(fields::has)
+                    .forEach(
+                            key ->
+                                    fields.refuse(
+                                            key,
+                                            "\"" + key + "\" and \"run\" cannot be used together",
+                                            "Remove one of them."));
+            return new Tool.Driver(Tool.JOBS);
+        }
         if (!isDriver()) {
             return new Tool.Scripts(script("alive", "acquires"), script("down", "releases"));
         }
@@ -43,6 +55,10 @@ public final class ToolReader {
                         "\"" + key + "\" and \"driver\" cannot be used together",
                         "Remove one of them: a driver needs no scripts.");
             }
+        }
+        String plugin = fields.object().find(DRIVER).flatMap(Json::scalar).orElse("");
+        if (plugin.matches(Tool.PLUGIN + "[\\w-]+")) {
+            return new Tool.Scripts(plugin, plugin);
         }
         return new Tool.Driver(name(DRIVER, "Write the name of a driver, such as \"ip_driver\"."));
     }
@@ -65,14 +81,12 @@ public final class ToolReader {
     }
 
     private String script(String key, String verb) {
-        // An unsupported "run" was reported already.
-        if (!fields.has("run")) {
-            fields.require(
-                    key,
-                    "Write the name of the script that "
-                            + verb
-                            + " a datum, or a \"driver\" in place of \"alive\" and \"down\".");
-        }
+
+        fields.require(
+                key,
+                "Write the name of the script that "
+                        + verb
+                        + " a datum, or a \"driver\" in place of \"alive\" and \"down\".");
         return name(key, "Write the name of a script.");
     }
 
@@ -89,7 +103,7 @@ public final class ToolReader {
         return name;
     }
 
-    private static boolean isScript(String name) {
+    static boolean isScript(String name) {
         return name.indexOf('/') <= 0
                 && !name.equals(".")
                 && !name.equals("..")

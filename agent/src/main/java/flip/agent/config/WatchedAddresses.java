@@ -13,6 +13,8 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +115,19 @@ public final class WatchedAddresses {
         return data(spec).stream()
                 .flatMap(datum -> Optional.ofNullable(datum.environment().get(INTERFACE)).stream())
                 .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Interfaces of the addresses that are announced to "arp-cache". */
+    public static Set<String> withSharedNeighbours(Catalog catalog) {
+        Set<String> interfaces = new TreeSet<>();
+        for (SystemSpec spec : catalog.systems().values()) {
+            for (Datum datum : data(spec)) {
+                if (datum.configJson().contains("\"arp-cache\"") && is(spec, datum)) {
+                    interfaces.add(String.valueOf(datum.environment().get(INTERFACE)));
+                }
+            }
+        }
+        return interfaces;
     }
 
     /** Tells whether this server carries a system with such an address. */

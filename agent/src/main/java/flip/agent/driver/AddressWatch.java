@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,7 @@ public final class AddressWatch implements AutoCloseable {
     /** Looked up like a script. */
     private static final String NAME = "ip_watch";
 
+    private static final String NO_NEIGHBOURS = "neighbours";
     private static final Duration HELLO_LIMIT = Duration.ofSeconds(5);
 
     /** Longest pause between two looks whether the watch answers. */
@@ -54,8 +57,9 @@ public final class AddressWatch implements AutoCloseable {
 
     private Consumer<Event> node = event -> {};
     private Runnable linksChange = () -> {};
+    private String neighbours = NO_NEIGHBOURS;
     private boolean wanted;
-    private boolean ready;
+    private volatile boolean ready;
     private boolean isLeaseAsked;
 
     /** End of the permission to announce. Empty before it is known. */
@@ -154,6 +158,29 @@ public final class AddressWatch implements AutoCloseable {
                 });
     }
 
+    /** Names the interfaces whose neighbours all servers should know. */
+    public void shareNeighbours(Set<String> interfaces) {
+        String line =
+                interfaces.stream()
+                        .map(it -> " " + DriverMessage.encoded(it))
+                        .collect(Collectors.joining("", NO_NEIGHBOURS, ""));
+        change(
+                () -> {
+                    if (!line.equals(neighbours)) {
+                        neighbours = line;
+                        tell(line);
+                    }
+                });
+    }
+
+    /** Passes on what the watch of another server knows. Anything else is dropped. */
+    public void contacts(String text) {
+        if (text.matches(DriverMessage.CONTACTS)) {
+            log.debug("another server knows {}", text);
+            change(() -> tell("contacts " + text));
+        }
+    }
+
     /** Announces an address at once. */
     public void defend(String system, String datum) {
         change(() -> tell("defend " + name(system, datum)));
@@ -185,6 +212,11 @@ public final class AddressWatch implements AutoCloseable {
             isLeaseAsked = false;
             tell("renew " + leftMillis);
         }
+    }
+
+    /** Returns whether changes of interfaces and addresses are reported. */
+    public boolean isReady() {
+        return ready;
     }
 
     /** Returns why the watch does not run although it should. Empty when it runs. */
@@ -245,6 +277,9 @@ public final class AddressWatch implements AutoCloseable {
             isLeaseAsked = true;
             tellLease(nowNanos);
             linksChange.run(); // Nobody saw what happened before.
+            if (!neighbours.equals(NO_NEIGHBOURS)) {
+                tell(neighbours);
+            }
             watched.values().forEach(AddressWatch.this::tell);
             questions.values().forEach(question -> tell(question.line()));
         }
@@ -268,6 +303,8 @@ public final class AddressWatch implements AutoCloseable {
             } else if (message instanceof DriverMessage.Lease) {
                 isLeaseAsked = true;
                 tellLease(nowNanos);
+            } else if (message instanceof DriverMessage.Contacts contacts) {
+                node.accept(new Event.ContactsFound(contacts.text()));
             } else if (message instanceof DriverMessage.Links) {
                 linksChange.run();
             } else if (message instanceof DriverMessage.Deaf deaf) {

@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import java.time.Duration;
@@ -21,9 +22,10 @@ final class Driver implements ResidentProgram {
 
     /**
      * Longest pause before the next question for the clock, while something is held. With the
-     * standard timing, a lease comes before that, every second.
+     * standard timing, a lease comes before that, every second. The timer then also serves the
+     * first look for the answer.
      */
-    private static final Duration CLOCK_PAUSE = Duration.ofMillis(1100);
+    private static final Duration CLOCK_PAUSE = Duration.ofMillis(1040);
 
     /** Pause while nothing is held. */
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(5);
@@ -46,6 +48,7 @@ final class Driver implements ResidentProgram {
     private long leaseEndNanos = System.nanoTime();
 
     private boolean closed;
+    private Consumer<Event> node = event -> {};
 
     /** Whether the process has told its clock, and takes all requests. */
     private boolean ready;
@@ -66,6 +69,12 @@ final class Driver implements ResidentProgram {
                         name,
                         request -> tell(requests.send(request, System.nanoTime())),
                         fault -> orders.add(new Order.Replace(fault, false)));
+    }
+
+    /** Names who gets the events of this driver. */
+    void node(Consumer<Event> told) {
+        node = told;
+        will.node(told);
     }
 
     DriverLastWill will() {
@@ -178,6 +187,12 @@ final class Driver implements ResidentProgram {
 
     @Override
     public boolean heard(DriverMessage message, long nowNanos) {
+        if (message instanceof DriverMessage.Failed failed) {
+            node.accept(
+                    new Event.Failed(
+                            failed.system(), failed.datum(), DriverMessage.shown(failed.reason())));
+            return true;
+        }
         return message instanceof DriverMessage.Answer answer
                 ? requests.answered(answer)
                 : held.said(message);

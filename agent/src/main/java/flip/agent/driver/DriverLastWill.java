@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class DriverLastWill {
     private static final String WORD = "will";
 
-    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
+    private static final Logger log = LoggerFactory.getLogger("flip.will");
 
     private final String driver;
     private final Consumer<DriverRequest> asks;

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 final class DriverLog {
     static final int MOST_LINES = 50;
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
+    private static final Logger log = LoggerFactory.getLogger("flip.output");
 
     private final String name;
     private final RateCounter lines = new RateCounter(PERIOD);

@@ -3,6 +3,7 @@ package flip.agent.driver;
 import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
 import flip.agent.script.OutputLines;
+import flip.membership.protocol.Message;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -51,6 +52,12 @@ sealed interface DriverMessage {
     /** Somebody else removed a datum from a driver. */
     record Lost(String system, String datum) implements DriverMessage {}
 
+    /** A held datum does not work any more. */
+    record Failed(String system, String datum, String reason) implements DriverMessage {}
+
+    /** The watch knows neighbours or clients that other servers should know. */
+    record Contacts(String text) implements DriverMessage {}
+
     /** Another host claims an address. */
     record Rival(String system, String datum, String hardware) implements DriverMessage {}
 
@@ -69,7 +76,7 @@ sealed interface DriverMessage {
     /** The watch hears again. */
     record Hears(String networkInterface) implements DriverMessage {}
 
-    /** An interface came, went, or was changed. */
+    /** An interface or an address came, went, or was changed. */
     record Links() implements DriverMessage {}
 
     /** The watch has something to announce, and asks for how long it may. */
@@ -82,6 +89,9 @@ sealed interface DriverMessage {
     record Strange(String line) implements DriverMessage {}
 
     int LONGEST_SHOWN = 200;
+
+    /** Pattern of a list of contacts. */
+    String CONTACTS = "[0-9a-f:., ]{1," + Message.Contacts.LONGEST + "}";
 
     /** Pattern of one kind of line, and the message that such a line is. */
     record Syntax(Pattern pattern, Function<Matcher, DriverMessage> message) {
@@ -102,7 +112,11 @@ sealed interface DriverMessage {
                                             rest(line, 3))),
                     Syntax.of("echo", line -> new Echo()),
                     Syntax.of("lease", line -> new Lease()),
-                    Syntax.of("links", line -> new Links()),
+                    Syntax.of(
+                            "failed (\\S+) (\\S+) (.+)",
+                            line -> new Failed(name(line, 1), name(line, 2), line.group(3))),
+                    Syntax.of("contacts (" + CONTACTS + ")", line -> new Contacts(line.group(1))),
+                    Syntax.of("links|addresses", line -> new Links()),
                     Syntax.of(
                             "hello (\\d{1,9})(?: (.*))?",
                             line -> new Hello(number(line), rest(line, 2))),

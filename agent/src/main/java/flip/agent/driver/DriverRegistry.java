@@ -117,7 +117,7 @@ public final class DriverRegistry implements AutoCloseable {
     /** Tells a node from now on which drivers can send a last will, and which have ended. */
     public synchronized void tell(Consumer<Event> told) {
         node = told;
-        drivers.values().forEach(driver -> driver.tell(it -> it.will().node(told)));
+        drivers.values().forEach(driver -> driver.tell(it -> it.node(told)));
     }
 
     /** Notes that the node has processed the end of a driver's process. */
@@ -168,7 +168,7 @@ public final class DriverRegistry implements AutoCloseable {
 
     private Supervisor<Driver> made(String name) {
         Driver driver = new Driver(name);
-        driver.will().node(node);
+        driver.node(node);
         Supervisor<Driver> made =
                 new Supervisor<>(
                         "driver " + name,

@@ -4,6 +4,7 @@ import com.google.common.base.CaseFormat;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
@@ -126,6 +127,8 @@ final class LineWords {
             return Long.parseLong(word);
         } else if (type == boolean.class) {
             return Boolean.valueOf(word);
+        } else if (type == Fitness.class) {
+            return Fitness.valueOf(word);
         } else if (type == String.class) {
             return URLDecoder.decode(word, StandardCharsets.UTF_8);
         }

@@ -97,8 +97,11 @@ public record OfferedPrograms(ScriptsDirs dirs, ImmutableSortedSet<String> paths
         for (SystemSpec spec : catalog.systems().values()) {
             paths.add(spec.tool().name(Verb.ALIVE));
             paths.add(spec.tool().name(Verb.DOWN));
+            spec.supervision().programs().stream()
+                    .filter(it -> it.arguments().isEmpty())
+                    .forEach(it -> paths.add(it.name()));
         }
-        paths.removeIf(name -> !name.startsWith("/"));
+        paths.removeIf(name -> !name.startsWith("/") || name.endsWith("/"));
         return paths;
     }
 

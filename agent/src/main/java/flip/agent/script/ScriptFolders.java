@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -53,6 +54,9 @@ public final class ScriptFolders {
 
     /** Returns the script of the first folder that has it, even if it cannot be run from there. */
     public Found find(String name) {
+        if (name.equals(Tool.JOBS)) {
+            return check(Path.of(System.getProperty("flip.home", ""), "scripts/lib/jobs.pl"));
+        }
         if (name.isBlank()) {
             return new Found.Nothing("a script has an empty name: give it one");
         }
@@ -91,7 +95,7 @@ public final class ScriptFolders {
     }
 
     /** Tells why this host would not run a script, without a look at the disk. */
-    Optional<String> whyNotOffered(String name) {
+    public Optional<String> whyNotOffered(String name) {
         return offered.test(name)
                 ? Optional.empty()
                 : Optional.of(

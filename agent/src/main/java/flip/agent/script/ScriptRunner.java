@@ -54,7 +54,7 @@ public final class ScriptRunner implements AutoCloseable {
     // The fields below are guarded by this.
     private final Map<Long, ScriptExecution> present = new HashMap<>();
     private final Turns releasing = new Turns(MOST_RELEASING);
-    private final Turns others = new Turns(MOST_AT_A_TIME);
+    private Turns others = new Turns(MOST_AT_A_TIME);
     private final Set<ScriptExecution> stuck = new HashSet<>();
     private boolean stopping;
 
@@ -96,6 +96,13 @@ public final class ScriptRunner implements AutoCloseable {
         this.threads = threads;
         this.processes = processes;
         pipes = new PipePool(scratch);
+    }
+
+    /** Runner for checks and hooks. It has so many places that none waits for one that hangs. */
+    public static ScriptRunner wide(ScriptFolders folders) {
+        ScriptRunner runner = new ScriptRunner(folders);
+        runner.others = new Turns(MOST_RELEASING);
+        return runner;
     }
 
     /** Finds the script that a run of that name would start. */

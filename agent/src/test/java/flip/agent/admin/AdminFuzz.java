@@ -36,6 +36,16 @@ public final class AdminFuzz {
         }
 
         @Override
+        public List<PastEvent> events(long afterId) {
+            return List.of();
+        }
+
+        @Override
+        public List<String> failback() {
+            return List.of();
+        }
+
+        @Override
         public byte[] dump() {
             return new byte[] {31, -117, 8};
         }

@@ -53,6 +53,16 @@ class AdminServerTest {
         }
 
         @Override
+        public List<PastEvent> events(long afterId) {
+            return List.of();
+        }
+
+        @Override
+        public List<String> failback() {
+            return List.of();
+        }
+
+        @Override
         public byte[] dump() {
             return "steps".getBytes(StandardCharsets.US_ASCII);
         }

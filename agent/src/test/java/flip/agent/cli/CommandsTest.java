@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import com.google.gson.JsonParser;
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.AdminSource;
+import flip.agent.admin.PastEvent;
 import flip.agent.admin.RecoveryReport;
 import flip.agent.admin.Reports;
 import flip.agent.admin.StatusReport;
@@ -324,6 +325,16 @@ class CommandsTest {
             @Override
             public String plan(List<String> down, List<String> up) {
                 throw new AssertionError("nobody asks for a plan here");
+            }
+
+            @Override
+            public List<PastEvent> events(long afterId) {
+                return List.of();
+            }
+
+            @Override
+            public List<String> failback() {
+                return List.of();
             }
 
             @Override

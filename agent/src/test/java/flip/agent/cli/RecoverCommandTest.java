@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.AdminSource;
+import flip.agent.admin.PastEvent;
 import flip.agent.admin.RecoveryReport;
 import flip.agent.admin.StatusReport;
 import flip.agent.cli.common.ExitCode;
@@ -50,6 +51,16 @@ class RecoverCommandTest {
             @Override
             public String plan(List<String> down, List<String> up) {
                 throw new AssertionError("nobody asks for a plan");
+            }
+
+            @Override
+            public List<PastEvent> events(long afterId) {
+                return List.of();
+            }
+
+            @Override
+            public List<String> failback() {
+                return List.of();
             }
 
             @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
@@ -48,16 +49,8 @@ class DocumentationTest {
 
     @Test
     void noDocumentedKeyIsUnsupported() {
-        for (ConfigKeys configKeys :
-                List.of(ConfigKeys.FILE, ConfigKeys.SYSTEM, ConfigKeys.ADMIN)) {
-            configKeys
-                    .later()
-                    .forEach(
-                            (key, works) -> {
-                                if (works.isEmpty() && !ConfigKeys.DATUM.known().contains(key)) {
-                                    assertThat(documentation).doesNotContain("`" + key + "`");
-                                }
-                            });
+        for (String key : Sets.difference(ConfigKeys.ADMIN.later(), ConfigKeys.DATUM.known())) {
+            assertThat(documentation).doesNotContain("`" + key + "`");
         }
     }
 

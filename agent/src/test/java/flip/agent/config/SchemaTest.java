@@ -75,11 +75,9 @@ class SchemaTest {
         assertThat(keys(schema, "properties", "cluster", "properties"))
                 .isEqualTo(ConfigKeys.CLUSTER.known());
         assertThat(keys(schema, "$defs", "system", "properties"))
-                .containsAll(ConfigKeys.SYSTEM.known())
-                .allMatch(
-                        key ->
-                                ConfigKeys.SYSTEM.known().contains(key)
-                                        || ConfigKeys.SYSTEM.later().containsKey(key));
+                .isEqualTo(ConfigKeys.SYSTEM.known());
+        assertThat(keys(schema, "$defs", "health_check", "properties"))
+                .isEqualTo(ConfigKeys.HEALTH_CHECK.known());
         assertThat(keys(schema, "properties", "admin", "properties"))
                 .isEqualTo(ConfigKeys.ADMIN.known());
     }

@@ -282,7 +282,7 @@ class AddressWatchTest {
     void aRenewalIsPassedOnOnlyWhenTheWatchAsks() {
         runs();
         fake.watch.renew(Duration.ofSeconds(100));
-        fake.watch.renew(Duration.ofSeconds(900));
+        fake.watch.renew(Duration.ofMinutes(15));
 
         fake.watch.defend("ip", "10.0.0.3"); // It asks.
 

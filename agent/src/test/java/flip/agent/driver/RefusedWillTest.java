@@ -21,7 +21,7 @@ class RefusedWillTest {
             "WARNING driver sulky does not take the last will: no room for it";
     private static final String HAS =
             "INFO driver sulky has the last will: if this agent dies, others take over at once";
-    private static final Logger LOG = Logger.getLogger("flip.drivers");
+    private static final Logger LOG = Logger.getLogger("flip.will");
 
     private final Queue<String> logged = new ConcurrentLinkedQueue<>();
     private final List<DriverRequest> asked = new ArrayList<>();

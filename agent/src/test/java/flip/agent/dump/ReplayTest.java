@@ -7,9 +7,12 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.dump.Replay.Verdict;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
+import flip.systems.Fence;
 import flip.systems.RunOutcome;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -194,8 +197,12 @@ class ReplayTest {
                         new Event.RunsEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
                         new Event.Lost("a system", "", text),
                         new Event.Found("a system", text),
-                        new Event.Unfit(text, true),
-                        new Event.Unfit(text, false),
+                        new Event.Failed("a system", "", text),
+                        new Event.Failback(text),
+                        new Event.ContactsFound(text),
+                        new Event.Fenced(new Fence(text, new ServerId("b"), new Incarnation(1, 2))),
+                        new Event.Checked(text, Fitness.UNFIT, "no carrier"),
+                        new Event.Checked(text, Fitness.FIT, ""),
                         new Event.Contested("a system", "a datum", text),
                         new Event.DriverReady(text),
                         new Event.DriverEnded(text),

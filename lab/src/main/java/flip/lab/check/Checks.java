@@ -40,6 +40,7 @@ public final class Checks {
                         stability,
                         new LeaseIsOver(truth),
                         new NoRevival(),
+                        new FitComesFirst(truth),
                         new LeaseOutweighsRivals(truth));
     }
 

@@ -2,6 +2,7 @@ package flip.lab.check;
 
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Remark;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
@@ -68,6 +69,7 @@ public final class NoLoss {
                                         .filter(
                                                 exclusion ->
                                                         !isServedElsewhere(exclusion, view, status))
+                                        .filter(exclusion -> !waitsForOperator(exclusion))
                                         .map(exclusion -> "still excluded: " + exclusion)
                                         .findFirst()
                                         .or(() -> misplaced(status, connected)));
@@ -109,6 +111,10 @@ public final class NoLoss {
                                                                                 exclusion
                                                                                         .server())))
                         .isPresent();
+    }
+
+    private static boolean waitsForOperator(Exclusion entry) {
+        return Remark.in(entry).filter(it -> it.text().contains("flip failback")).isPresent();
     }
 
     /** Throws if anything is wrong now. */

@@ -41,4 +41,7 @@ public interface Truth {
 
     /** System of that name, from any configuration that was ever offered. */
     Optional<SystemSpec> system(String name);
+
+    /** All systems of the configuration with that version. */
+    List<SystemSpec> systems(long version);
 }

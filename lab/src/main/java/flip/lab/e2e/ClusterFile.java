@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,6 +57,19 @@ public final class ClusterFile {
         cluster.add("system", new JsonObject());
         json.add("cluster", cluster);
         return new ClusterFile(json);
+    }
+
+    /** The cluster that a command has written. */
+    static ClusterFile of(String text) {
+        return new ClusterFile(JsonParser.parseString(text).getAsJsonObject());
+    }
+
+    /** Adds keys to a system, which is made if it is missing. Single quotes are allowed. */
+    ClusterFile with(String name, String keys) {
+        JsonObject system = systems().has(name) ? system(name) : new JsonObject();
+        JsonParser.parseString(keys).getAsJsonObject().asMap().forEach(system::add);
+        systems().add(name, system);
+        return this;
     }
 
     /** Copy that can be changed separately. */
@@ -171,9 +185,13 @@ public final class ClusterFile {
     private JsonArray programs() {
         JsonArray paths = new JsonArray();
         for (String name : systems().keySet()) {
-            Stream.of("alive", "down", "driver")
+            Stream.of("alive", "down", "driver", "run", "check", "change", "fence")
                     .map(system(name)::get)
-                    .filter(tool -> tool != null && tool.getAsString().startsWith("/"))
+                    .filter(
+                            tool ->
+                                    tool != null
+                                            && tool.isJsonPrimitive()
+                                            && tool.getAsString().startsWith("/"))
                     .forEach(paths::add);
         }
         return paths;

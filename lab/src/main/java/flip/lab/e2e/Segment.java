@@ -1,5 +1,6 @@
 package flip.lab.e2e;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -92,6 +93,25 @@ public final class Segment {
     /** The name of the bridge's end of the cable of a host. */
     static String port(String hostName) {
         return "p-" + hostName;
+    }
+
+    /** Joins the hosts by a second network, on eth1. Returns their addresses there. */
+    List<String> secondNetwork(List<Host> hosts) {
+        namespace.ip("link", "add", "name", "br1", "up", "type", "bridge");
+        List<String> addresses = new ArrayList<>();
+        for (Host host : hosts) {
+            String address = "10.91.0." + host.number();
+            namespace.ip(
+                    ("link add q-"
+                                    + host
+                                    + " up master br1 type veth peer eth1 netns "
+                                    + host.namespace().name())
+                            .split(" ", -1));
+            host.namespace().ip("link", "set", "dev", "eth1", "up");
+            host.namespace().ip("address", "add", address + "/24", "dev", "eth1");
+            addresses.add(address);
+        }
+        return addresses;
     }
 
     /** Nothing that one of {@code from} sends reaches one of {@code to}; the way back stays. */

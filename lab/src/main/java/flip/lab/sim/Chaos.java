@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Hold;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -149,7 +150,8 @@ final class Chaos {
             case RECONFIGURE -> reconfigure(host);
             case DRIFT -> host.clock().drift(simulation.nowNanos(), Clock.anyRate(random));
             case FORGERY -> forge();
-            case NO_INTERFACE -> loseInterface(host);
+            case NO_INTERFACE -> become(host, Fitness.UNFIT);
+            case UNFIT -> failChecks(host);
             case STRAY_DATUM -> reportStray(host);
             default -> throw new AssertionError(fault + " is no event");
         }
@@ -285,10 +287,21 @@ final class Chaos {
         }
     }
 
-    private void loseInterface(SimHost host) {
+    private void become(SimHost host, Fitness fitness) {
         String system = any(cluster.layout().systems()).name();
-        host.lacksInterface(system, true);
-        later(spans(0.1, 8), () -> host.lacksInterface(system, false));
+        host.becomes(system, fitness);
+        later(spans(0.1, 8), () -> host.becomes(system, Fitness.FIT));
+    }
+
+    private void failChecks(SimHost host) {
+        for (SimHost each : random.nextBoolean() ? List.of(host) : cluster.hosts()) {
+            become(each, random.nextBoolean() ? Fitness.UNFIT : any(List.of(Fitness.values())));
+        }
+        cluster.holds().byServer(host.id()).stream()
+                .map(Hold::datum)
+                .limit(random.nextInt(2))
+                .toList()
+                .forEach(it -> host.deliver(new Event.Failed(it.system(), it.datum(), "gone")));
     }
 
     private void reportStray(SimHost host) {
@@ -369,7 +382,7 @@ final class Chaos {
             host.lateness(20_000);
             host.disk().latency(Math.min(2_000_000, cluster.guard().toNanos() / 20));
             host.disk().stallEnds();
-            host.hasAllInterfaces();
+            host.becomesFit();
             host.resume();
         }
     }

@@ -44,6 +44,7 @@ final class Cluster implements Truth, Surroundings {
     private final SharedSegment segment;
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
+    private final TreeMap<Long, Layout> layouts = new TreeMap<>();
     private Layout layout;
     private Duration guard;
     private Duration shortestGrant;
@@ -56,6 +57,7 @@ final class Cluster implements Truth, Surroundings {
         this.maker = maker;
         this.rules = rules;
         this.layout = layout;
+        layouts.put(layout.version(), layout);
         guard = layout.timing().guard();
         shortestGrant = layout.timing().longestBinding();
         longestBinding = shortestGrant;
@@ -143,6 +145,7 @@ final class Cluster implements Truth, Surroundings {
     void offer(SimHost host, Layout changed) {
         simulation.trace().tell(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
         layout = changed;
+        layouts.put(layout.version(), layout);
         Duration span = changed.timing().longestBinding();
         guard = guard.compareTo(changed.timing().guard()) < 0 ? guard : changed.timing().guard();
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
@@ -316,5 +319,10 @@ final class Cluster implements Truth, Surroundings {
     @Override
     public Optional<SystemSpec> system(String name) {
         return Optional.ofNullable(systems.get(name));
+    }
+
+    @Override
+    public List<SystemSpec> systems(long version) {
+        return layouts.getOrDefault(version, layout).systems();
     }
 }

@@ -70,7 +70,9 @@ public enum Fault {
     /** An agent and its driver are killed. */
     DOUBLE_KILL,
     /** Drivers take long to release everything when their agent is gone, and sometimes fail. */
-    SLOW_DRIVER;
+    SLOW_DRIVER,
+    /** The systems have health checks. These fail on a host for a while, and so do held data. */
+    UNFIT;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

@@ -14,6 +14,7 @@ import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogReader;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
 import java.time.Duration;
@@ -70,6 +71,13 @@ final class LayoutText implements CatalogReader {
                     it.conflict(),
                     "," + it.servers().stream().map(ServerId::value).collect(joining(",")),
                     it.tool() instanceof Tool.Driver driver ? driver.named() : SCRIPTED);
+            if (it.supervision().isPlacedByFitness()) {
+                line(
+                        text,
+                        "health",
+                        it.supervision().releasesWhenAllFail(),
+                        it.supervision().failback().toMillis());
+            }
             for (DataGroup group : it.groups()) {
                 line(
                         text,
@@ -113,6 +121,14 @@ final class LayoutText implements CatalogReader {
                     system = words.get(1);
                     systems.put(system, system(words, Roster.of(servers)));
                 }
+                case "health" ->
+                        systems.computeIfPresent(
+                                system,
+                                (name, it) ->
+                                        it.with(
+                                                Layouts.health(
+                                                        Boolean.parseBoolean(words.get(1)),
+                                                        millis(words, 2))));
                 case "group" ->
                         systems.computeIfPresent(system, (name, it) -> with(it, group(words)));
                 default -> throw new IllegalArgumentException("no such line: " + line);
@@ -181,7 +197,8 @@ final class LayoutText implements CatalogReader {
                 millis(words, 6),
                 millis(words, 7),
                 millis(words, 8),
-                (int) number(words, 9));
+                (int) number(words, 9),
+                Supervision.NONE);
     }
 
     private static DataGroup group(List<String> words) {

@@ -68,4 +68,14 @@ final class ProcessClock {
         aheadNanos = 0;
         return jumps;
     }
+
+    /**
+     * Moment at which an owner notices a sleep without any event: when the time of day passes the
+     * end of its lease.
+     */
+    Moment lookAt(Moment leaseUntil) {
+        return isBehind()
+                ? Moment.later(now(), new Moment(leaseUntil.nanos() - aheadNanos))
+                : Moment.FOREVER;
+    }
 }

@@ -4,6 +4,7 @@ import flip.lab.check.Checks;
 import flip.lab.check.Hindrance;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -13,7 +14,7 @@ import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** Host of one server: clock, disk, scripts and drivers. The process of a node may run on it. */
@@ -38,8 +39,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private final Tick tick;
     private final SimWorld simWorld;
 
-    /** Systems whose interface this host lacks. */
-    private final TreeSet<String> unfit = new TreeSet<>();
+    /** Latest result of the checks of each system. */
+    private final TreeMap<String, Event> checked = new TreeMap<>();
 
     private Optional<Core> core = Optional.empty();
     private String file;
@@ -101,7 +102,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         core = Optional.of(surroundings.process(this, book, time.now(), chance));
         status().ifPresent(it -> book.installed(it.view()));
         drivers.agentStarts();
-        unfit.forEach(system -> deliver(new Event.Unfit(system, true)));
+        checked.values().forEach(this::deliver);
         wake();
     }
 
@@ -222,15 +223,15 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 });
     }
 
-    /** The interface of a system is gone, or back. The agent notices that, also at its start. */
-    void lacksInterface(String system, boolean lacks) {
-        if (lacks ? unfit.add(system) : unfit.remove(system)) {
-            deliver(new Event.Unfit(system, lacks));
-        }
+    /** The checks of a system have another result. The agent notices that, also at its start. */
+    void becomes(String system, Fitness fitness) {
+        Event event = new Event.Checked(system, fitness, "by chance");
+        checked.put(system, event);
+        deliver(event);
     }
 
-    void hasAllInterfaces() {
-        List.copyOf(unfit).forEach(system -> lacksInterface(system, false));
+    void becomesFit() {
+        List.copyOf(checked.keySet()).forEach(system -> becomes(system, Fitness.FIT));
     }
 
     /** An operator installs another file, and has it read. */
@@ -246,8 +247,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     private void wake() {
         if (core.isPresent() && !paused) {
-            // An agent that holds something compares its clocks that often.
-            Moment look = time.now().plus(surroundings.guard().dividedBy(2));
+            Moment look = time.lookAt(core.get().leaseUntil());
             tick.due(time.whenNanos(core.get().wakeAt(look)));
         }
     }

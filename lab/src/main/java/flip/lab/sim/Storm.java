@@ -6,6 +6,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -136,7 +137,8 @@ public final class Storm {
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(10),
                         Duration.ofSeconds(10),
-                        8);
+                        8,
+                        Supervision.NONE);
         return Layout.of(1, TIMING, all.build(), ImmutableList.of(system));
     }
 }

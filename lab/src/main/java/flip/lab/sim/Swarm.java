@@ -8,6 +8,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.Conflict;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public record Swarm(
         int chaosSpans) {
     /** Faults that were added later. Drawn last, so older seeds still give the same plans. */
     private static final ImmutableList<Fault> LATER =
-            ImmutableList.of(Fault.FORGERY, Fault.NO_INTERFACE, Fault.STRAY_DATUM);
+            ImmutableList.of(Fault.FORGERY, Fault.NO_INTERFACE, Fault.STRAY_DATUM, Fault.UNFIT);
 
     /** Possible timings of a run: the profiles of the product, and quite different ones. */
     public static final ImmutableList<Timing> TIMINGS =
@@ -133,7 +134,13 @@ public record Swarm(
         boolean early = random.nextInt(3) == 0;
         int rounds = 1 + random.nextInt(2);
         LATER.forEach(fault -> draw(fault, share, random, faults));
-        return new Course(layout, Sets.immutableEnumSet(faults), pace, spans, early, rounds);
+        return new Course(
+                faults.contains(Fault.UNFIT) ? Layouts.withHealth(layout, random) : layout,
+                Sets.immutableEnumSet(faults),
+                pace,
+                spans,
+                early,
+                rounds);
     }
 
     private void draw(Fault fault, double share, RandomGenerator random, EnumSet<Fault> faults) {
@@ -206,7 +213,8 @@ public record Swarm(
                 Duration.ofMillis(span / 4),
                 Duration.ofMillis(4 * span),
                 Duration.ofMillis(3 * span),
-                8);
+                8,
+                Supervision.NONE);
     }
 
     private static ImmutableList<DataGroup> groups(Pattern pattern, int count) {

@@ -185,6 +185,7 @@ class DriverPartsTest {
                                 "my $announcements = Flip::Announcements->new([300]);",
                                 "my $ipv4 = Flip::Place->found(4, \"\\x0a\\0\\0\\1\", 32, 2, 'eth0');",
                                 "my $ipv6 = Flip::Place->found(6, \"\\0\" x 15 . \"\\1\", 128, 2, 'eth1');",
+                                "$_->{pace} = 20 for $ipv4, $ipv6;",
                                 "$announcements->begin(1000, $ipv4, $ipv6);",
                                 "$announcements->due(1300); $announcements->due(1400);",
                                 "print \"$tries\\n\";"))

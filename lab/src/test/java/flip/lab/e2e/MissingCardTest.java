@@ -72,7 +72,7 @@ class MissingCardTest {
                 "flip2",
                 status ->
                         status.problems().stream()
-                                .anyMatch(it -> it.contains("is not given to flip1")));
+                                .anyMatch(it -> it.contains("flip1 is unfit for ip")));
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
         scene.awaitStatus(
                 "flip1", status -> status.json().toString().contains("this host has no interface"));
@@ -110,23 +110,21 @@ class MissingCardTest {
                         status.problems().stream()
                                 .anyMatch(it -> it.contains("no carrier on interface " + CARD)));
 
-        // Where no server has one, the address stays on a server.
+        // Where no server has one, the address stays where it is.
         pullCable("flip");
-        awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
-
-        plugCable("flip");
+        scene.awaitProblem("flip2", "flip is unfit");
+        scene.assertNothingMovesFor(Duration.ofSeconds(1));
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
+        plugCable("flip");
         plugCable("flip1");
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
 
         long failed = System.nanoTime();
-        List<String> owners = List.of("flip1", "flip");
+        List<String> owners = List.of("flip", "flip1");
         owners.forEach(this::pullCable);
-        scene.awaitStatus(
-                "flip2", status -> owners.stream().allMatch(it -> isExcluded(status, it)));
+        scene.awaitStatus("flip2", status -> owners.stream().allMatch(it -> isUnfit(status, it)));
         owners.forEach(this::plugCable);
-        scene.awaitStatus(
-                "flip2", status -> owners.stream().noneMatch(it -> isExcluded(status, it)));
+        scene.awaitStatus("flip2", status -> owners.stream().noneMatch(it -> isUnfit(status, it)));
         assertThat(scene.lab().timeline().since(failed))
                 .as("what a switch that fails and comes back has moved")
                 .noneMatch(change -> change.address().equals(FIRST));
@@ -160,9 +158,8 @@ class MissingCardTest {
                 .allMatch(change -> change.host().equals("flip1"));
     }
 
-    private static boolean isExcluded(AgentStatus status, String server) {
-        return status.problems().stream()
-                .anyMatch(it -> it.contains("is not given to " + server + ","));
+    private static boolean isUnfit(AgentStatus status, String server) {
+        return status.problems().stream().anyMatch(it -> it.contains(server + " is unfit for ip"));
     }
 
     private void pullCable(String host) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -179,6 +180,19 @@ final class Scene implements AfterEachCallback {
             throw new UncheckedIOException(e);
         }
         return script.toString();
+    }
+
+    /** Runs a command against the agent of a host, and returns what it prints. */
+    String ask(String host, String... words) {
+        List<String> all = new ArrayList<>(List.of(Repository.launcher().toString()));
+        all.addAll(List.of(words));
+        all.addAll(List.of("-s", agents().socket(host).toString()));
+        return Command.run(all.toArray(String[]::new));
+    }
+
+    /** Waits until the status on a host has a problem with these words. */
+    void awaitProblem(String host, String words) {
+        awaitStatus(host, status -> status.problems().stream().anyMatch(it -> it.contains(words)));
     }
 
     /** Waits until the agent on a host says something of itself. */

@@ -67,7 +67,8 @@ final class SpokenDriver implements AutoCloseable {
         try (BufferedReader from =
                 new BufferedReader(
                         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            from.lines().forEach(lines::add);
+            // The kernel adds addresses of its own at any time.
+            from.lines().filter(line -> !line.equals("addresses")).forEach(lines::add);
         } catch (IOException | UncheckedIOException e) {
             lines.add("its output cannot be read: " + e);
         }

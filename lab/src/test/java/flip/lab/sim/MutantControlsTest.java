@@ -164,6 +164,11 @@ class MutantControlsTest {
                         400),
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 10),
                 of(
+                        "a plan that does not compare the fitness of servers",
+                        Mutant.of("flip.membership.protocol.Fitness", "rank < other.rank", "false"),
+                        () -> SMALL.always(Fault.UNFIT),
+                        10),
+                of(
                         "a persistent state that is written only once",
                         Mutant.of(
                                 "flip.systems.Node",

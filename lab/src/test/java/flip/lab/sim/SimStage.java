@@ -7,6 +7,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
 import java.time.Duration;
@@ -94,7 +95,8 @@ final class SimStage {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(10),
-                8);
+                8,
+                Supervision.NONE);
     }
 
     Cluster cluster() {

@@ -3,6 +3,7 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class UnfitRestartTest {
                 SimStage.with(
                         SimStage.layout(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
         SimHost unfit = stage.host("a");
-        unfit.lacksInterface(stage.cluster().layout().systems().get(0).name(), true);
+        unfit.becomes(stage.cluster().layout().systems().get(0).name(), Fitness.UNFIT);
         stage.run(5_000);
         int before = stage.lines().size();
 

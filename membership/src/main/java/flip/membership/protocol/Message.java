@@ -119,6 +119,17 @@ public record Message(Header header, Body body) {
     public record ExclusionRequest(long incarnation, ImmutableList<Exclusion> exclusions)
             implements Body {}
 
+    /**
+     * Tells which neighbours and TCP clients the sender knows, so that the next owner of an address
+     * can tell them.
+     *
+     * @param text a line of the address watch (docs/watch.md)
+     */
+    public record Contacts(String text) implements Body {
+        /** Longest text in bytes. It fits into one datagram. */
+        public static final int LONGEST = 1000;
+    }
+
     // Recovery by an operator (docs/design.md, "When the quorum is lost").
 
     /**

@@ -1,10 +1,12 @@
 package flip.membership.protocol;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -21,7 +23,7 @@ import java.util.function.BiPredicate;
  * @param longestBinding longest L + g ({@link Timing#longestBinding}) that was ever in force
  * @param quorum Q: number of voters that must agree in this generation
  * @param serverStates state of every server that was ever configured
- * @param exclusions groups that a server is not given for now
+ * @param exclusions groups that a server is not given for now, and each {@link Remark}
  * @param recoveryHistory former cluster ids, and voters that were lost
  */
 public record View(
@@ -112,6 +114,20 @@ public record View(
     public boolean isExcluded(ServerId server, String system, String group) {
         return exclusions.contains(new Exclusion(server, system, group))
                 || exclusions.contains(new Exclusion(server, system, Exclusion.ALL));
+    }
+
+    /** All remarks, by server and system. */
+    public List<Remark> remarks() {
+        return exclusions.stream().flatMap(entry -> Remark.in(entry).stream()).toList();
+    }
+
+    /** Agreed fitness of a server for a system. */
+    public Fitness fitness(ServerId server, String system) {
+        return exclusions.stream()
+                .filter(entry -> entry.server().equals(server) && entry.system().equals(system))
+                .flatMap(entry -> Remark.in(entry).stream())
+                .map(Remark::fitness)
+                .reduce(Fitness.FIT, Comparators::max);
     }
 
     /** Returns whether the server votes, and has this identity. */

@@ -28,6 +28,7 @@ final class MessageCodec {
     private static final int RECOVERY_ASKED = 13;
     private static final int RECOVERY_ANSWERED = 14;
     private static final int LAST_WILL = 15;
+    private static final int CONTACTS = 16;
 
     /** Longest configuration in bytes: UTF-8 needs at most three for one Java character. */
     static final int LONGEST_CONFIGURATION = 3 * ClusterConfig.LONGEST;
@@ -89,6 +90,8 @@ final class MessageCodec {
             return RECOVERY_ANSWERED;
         } else if (body instanceof Message.LastWill) {
             return LAST_WILL;
+        } else if (body instanceof Message.Contacts) {
+            return CONTACTS;
         } else if (body instanceof Message.Unknown unknown) {
             return unknown.kind();
         }
@@ -131,6 +134,8 @@ final class MessageCodec {
         } else if (body instanceof Message.ExclusionRequest request) {
             out.number(request.incarnation());
             ViewCodec.EXCLUSIONS.write(out, request.exclusions());
+        } else if (body instanceof Message.Contacts contacts) {
+            out.text(contacts.text(), Message.Contacts.LONGEST);
         } else if (body instanceof Message.RecoveryAsked asked) {
             RecoveryCodec.write(out, asked.recovery());
             ViewCodec.writeConfigVersion(out, asked.configVersion());
@@ -154,6 +159,7 @@ final class MessageCodec {
             case REFUSED -> new Message.Refused(readRound(in), readBallot(in));
             case CHOSEN -> new Message.Chosen(ViewCodec.read(in));
             case VIEW_WANTED -> new Message.ViewWanted();
+            case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.LONGEST));
             case LAST_WILL -> new Message.LastWill();
             case CONFIGURATION_WANTED ->
                     new Message.ConfigurationWanted(ViewCodec.readConfigVersion(in));

@@ -65,6 +65,7 @@ final class RandomMessages {
                             new Message.RecoveryAnswered(
                                     random().nextLong(), random().nextBoolean(), text(40)),
                     Message.LastWill::new,
+                    () -> new Message.Contacts(text(40)),
                     () -> new Message.Unknown(100 + random().nextInt(100)));
 
     RandomMessages(long seed) {

@@ -228,6 +228,7 @@ public final class Samples {
                         new Message.RecoveryAsked(recovery(), new ConfigVersion(2, 3), true))
                 .put("recovery-answered", new Message.RecoveryAnswered(9, false, "no"))
                 .put("will", new Message.LastWill())
+                .put("contacts", new Message.Contacts("10.0.0.9,020000000009"))
                 .put("of-a-later-version", new Message.Unknown(99))
                 .buildOrThrow();
     }

@@ -16,7 +16,9 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
 
     /** Returns whether both use the same tool with the same arguments. */
     public boolean worksLike(ConfiguredDatum other) {
-        return spec.tool().equals(other.spec.tool()) && datum.equals(other.datum);
+        return spec.tool().equals(other.spec.tool())
+                && spec.supervision().run().equals(other.spec.supervision().run())
+                && datum.equals(other.datum);
     }
 
     /** Returns the same datum under a newer configuration that has it unchanged. */

@@ -21,6 +21,7 @@ import java.time.Duration;
  *     failed there
  * @param handoverTimeout under {@code freeze}, longest wait of a new owner for the release
  * @param parallel most runs at a time
+ * @param supervision checks, job and hooks
  */
 public record SystemSpec(
         String name,
@@ -35,7 +36,8 @@ public record SystemSpec(
         Duration retryDelay,
         Duration failureTimeout,
         Duration handoverTimeout,
-        int parallel) {
+        int parallel,
+        Supervision supervision) {
     /** Rule for the placement of groups. */
     public enum Kind {
         /** Each group is on one server. */
@@ -72,5 +74,24 @@ public record SystemSpec(
         if (retries < 0) {
             throw new IllegalArgumentException("retries must not be negative, unlike " + retries);
         }
+    }
+
+    /** The same system with another supervision. */
+    public SystemSpec with(Supervision other) {
+        return new SystemSpec(
+                name,
+                kind,
+                groups,
+                servers,
+                tool,
+                policy,
+                conflict,
+                timeout,
+                retries,
+                retryDelay,
+                failureTimeout,
+                handoverTimeout,
+                parallel,
+                other);
     }
 }

@@ -2,6 +2,12 @@ package flip.systems.catalog;
 
 /** Scripts or driver by which the data of a system are acquired and released. */
 public sealed interface Tool {
+    /** Name of the driver that runs jobs. No configuration can have this name. */
+    String JOBS = "flip/jobs";
+
+    /** Start of the name of a plugin that does the work of both scripts. */
+    String PLUGIN = "plugin/";
+
     /** Configured name of the script, or of the driver. */
     String name(Verb verb);
 

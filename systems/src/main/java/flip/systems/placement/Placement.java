@@ -1,15 +1,21 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Placement of the groups of one system (docs/configuration.md). It depends only on the system and
@@ -27,6 +33,7 @@ import java.util.function.Function;
 public final class Placement {
     private final SystemSpec spec;
     private final View view;
+    private final ImmutableMap<ServerId, Fitness> fitness;
     private final ImmutableList<ServerId> up;
     private final Map<String, ServerId> owners = new TreeMap<>();
 
@@ -36,7 +43,17 @@ public final class Placement {
     private Placement(SystemSpec spec, View view) {
         this.spec = spec;
         this.view = view;
-        up = spec.servers().stream().filter(view::isUp).collect(ImmutableList.toImmutableList());
+        fitness = Maps.toMap(spec.servers(), server -> fitness(spec, view, server));
+        up = only(spec.servers(), server -> view.isUp(server) && !mustRelease(server));
+    }
+
+    private boolean mustRelease(ServerId server) {
+        return spec.supervision().releasesWhenAllFail()
+                && fitness(server).compareTo(Fitness.RISING) >= 0;
+    }
+
+    private Fitness fitness(ServerId server) {
+        return Objects.requireNonNull(fitness.get(server));
     }
 
     /**
@@ -85,18 +102,54 @@ public final class Placement {
     }
 
     /**
-     * Servers that may hold the group: those that are up and not excluded. If that leaves none,
-     * exclusions do not count.
+     * Servers that may hold the group: the fittest of those that are up (I13), unless they are
+     * excluded. If that leaves none, exclusions do not count.
      */
     private ImmutableList<ServerId> eligible(DataGroup group) {
         if (view.exclusions().isEmpty()) {
             return up;
         }
+        ImmutableList<ServerId> able =
+                only(up, server -> isAble(spec, view, server, group, fitness(server)));
+        if (able.isEmpty()) {
+            return up;
+        }
+        List<Fitness> found = able.stream().map(this::fitness).distinct().sorted().toList();
         ImmutableList<ServerId> unexcluded =
-                up.stream()
-                        .filter(server -> !view.isExcluded(server, spec.name(), group.name()))
-                        .collect(ImmutableList.toImmutableList());
-        return unexcluded.isEmpty() ? up : unexcluded;
+                only(
+                        able,
+                        server ->
+                                !view.isExcluded(server, spec.name(), group.name())
+                                        && found.stream()
+                                                .noneMatch(it -> it.isBetterThan(fitness(server))));
+        return unexcluded.isEmpty()
+                ? only(able, server -> fitness(server) == found.get(0))
+                : unexcluded;
+    }
+
+    private static Fitness fitness(SystemSpec spec, View view, ServerId server) {
+        return spec.supervision().isPlacedByFitness()
+                ? view.fitness(server, spec.name())
+                : Fitness.FIT;
+    }
+
+    /**
+     * Returns whether a server gets the group if it is the fittest: it is not excluded for a
+     * failure.
+     */
+    public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
+        return isAble(spec, view, server, group, fitness(spec, view, server));
+    }
+
+    private static boolean isAble(
+            SystemSpec spec, View view, ServerId server, DataGroup group, Fitness fitness) {
+        return fitness == Fitness.FIT
+                ? !view.isExcluded(server, spec.name(), group.name())
+                : !view.exclusions().contains(new Exclusion(server, spec.name(), group.name()));
+    }
+
+    private static ImmutableList<ServerId> only(List<ServerId> servers, Predicate<ServerId> test) {
+        return servers.stream().filter(test).collect(ImmutableList.toImmutableList());
     }
 
     private ImmutableList<ServerId> owners(DataGroup group) {

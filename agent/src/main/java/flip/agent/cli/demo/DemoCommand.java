@@ -2,8 +2,8 @@ package flip.agent.cli.demo;
 
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.cli.common.SystemPrograms;
 import flip.agent.cli.common.TextColors;
+import flip.agent.host.SystemPrograms;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package flip.agent.cli.demo;
 import com.google.gson.JsonObject;
 import flip.agent.admin.StatusReport;
 import flip.agent.cli.common.CommandFailed;
-import flip.agent.cli.common.SystemPrograms;
+import flip.agent.host.SystemPrograms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

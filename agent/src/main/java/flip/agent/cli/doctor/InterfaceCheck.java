@@ -2,8 +2,8 @@ package flip.agent.cli.doctor;
 
 import static java.util.stream.Collectors.joining;
 
-import flip.agent.cli.common.Interfaces;
 import flip.agent.config.WatchedAddresses;
+import flip.agent.host.Interfaces;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
 import java.net.InetAddress;

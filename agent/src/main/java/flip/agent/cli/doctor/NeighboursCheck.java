@@ -1,8 +1,8 @@
 package flip.agent.cli.doctor;
 
 import com.google.common.base.Splitter;
-import flip.agent.cli.common.SystemPrograms;
 import flip.agent.config.WatchedAddresses;
+import flip.agent.host.SystemPrograms;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -2,11 +2,11 @@ package flip.agent.cli.doctor;
 
 import flip.agent.admin.StatusReport;
 import flip.agent.admin.StatusReport.DriverReport;
-import flip.agent.cli.common.SystemPrograms;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.config.Settings;
 import flip.agent.config.ToolReader;
 import flip.agent.config.WatchedAddresses;
+import flip.agent.host.SystemPrograms;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;
@@ -57,7 +57,10 @@ final class SystemsCheck {
             tools.add(spec.tool().name(Verb.ALIVE));
             tools.add(spec.tool().name(Verb.DOWN));
         }
-        tools.stream().map(this::tool).forEach(findings::add);
+        tools.stream()
+                .filter(name -> !name.startsWith(Tool.PLUGIN))
+                .map(this::tool)
+                .forEach(findings::add);
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "list it")));
         systems.stream().map(this::killed).forEach(findings::add);
         if (systems.stream().anyMatch(ToolReader::hasKernelLease)) {

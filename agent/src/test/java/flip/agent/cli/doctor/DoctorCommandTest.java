@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.AdminSource;
+import flip.agent.admin.PastEvent;
 import flip.agent.admin.RecoveryReport;
 import flip.agent.admin.Reports;
 import flip.agent.admin.StatusReport;
@@ -183,6 +184,16 @@ class DoctorCommandTest {
         @Override
         public String plan(List<String> down, List<String> up) {
             throw new AssertionError("nobody asks for a plan here");
+        }
+
+        @Override
+        public List<PastEvent> events(long afterId) {
+            return List.of();
+        }
+
+        @Override
+        public List<String> failback() {
+            return List.of();
         }
 
         @Override

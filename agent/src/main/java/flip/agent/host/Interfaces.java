@@ -1,4 +1,4 @@
-package flip.agent.cli.common;
+package flip.agent.host;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;

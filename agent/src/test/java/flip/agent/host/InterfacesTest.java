@@ -1,4 +1,4 @@
-package flip.agent.cli.common;
+package flip.agent.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

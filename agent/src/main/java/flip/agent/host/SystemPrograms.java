@@ -1,4 +1,4 @@
-package flip.agent.cli.common;
+package flip.agent.host;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,259 @@
+package flip.agent.config;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import flip.agent.config.json.Json;
+import flip.agent.config.json.ProblemText;
+import flip.membership.protocol.Fitness;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.HealthCheck.Kind;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the checks, the job and the hooks of one system. */
+final class SupervisionReader {
+    /** Most health checks of a system. Each takes two threads. */
+    private static final int MOST_CHECKS = 32;
+
+    private static final Duration SHORTEST = Duration.ofMillis(10);
+
+    private final JsonFields fields;
+
+    SupervisionReader(JsonFields fields) {
+        this.fields = fields;
+    }
+
+    Supervision read(SystemSpec.Kind kind, SystemSpec.NoQuorumPolicy policy) {
+        if (kind == SystemSpec.Kind.REPLICATE && !failback().isZero()) {
+            fields.refuse(
+                    "failback", "replicated data do not move, and so do not return", "Remove it.");
+        }
+        Supervision usual = Supervision.NONE;
+        return new Supervision(
+                health(),
+                fields.choice("when_all_fail", ImmutableMap.of("keep", false, "release", true))
+                        .orElse(false),
+                failback(),
+                program(fields, "check"),
+                fields.duration("check_interval", SHORTEST).orElse(usual.checkInterval()),
+                program(fields, "run"),
+                fields.choice(
+                                "restart",
+                                ImmutableMap.of(
+                                        "always",
+                                        "always",
+                                        "on-failure",
+                                        "on-failure",
+                                        "never",
+                                        "never"))
+                        .orElse(usual.restart()),
+                program(fields, "change"),
+                fence(policy),
+                fields.duration("fence_timeout", SHORTEST).orElse(usual.fenceTimeout()));
+    }
+
+    private Duration failback() {
+        Optional<Json> value = fields.object().find("failback");
+        String word = value.flatMap(Json::scalar).orElse("");
+        if (value.isEmpty() || word.equals("auto")) {
+            return Duration.ZERO;
+        }
+        Optional<Duration> wait =
+                word.equals("manual") ? Optional.of(Supervision.MANUAL) : Durations.of(value.get());
+        if (wait.isEmpty()) {
+            fields.refuse(
+                    "failback",
+                    "failback must be auto, manual or a duration, not "
+                            + ProblemText.shown(value.get()),
+                    "Write \"5 min\", for instance.");
+        }
+        return wait.orElse(Duration.ZERO);
+    }
+
+    private Program fence(SystemSpec.NoQuorumPolicy policy) {
+        if (fields.has("fence")
+                && policy == SystemSpec.NoQuorumPolicy.STOP
+                && fields.flag("kernel_lease").orElse(false)) {
+            fields.problems()
+                    .useless(
+                            fields.place("fence"),
+                            "a server with a kernel lease needs no fence",
+                            "Remove one of them.");
+            return Program.NONE;
+        }
+        return program(fields, "fence");
+    }
+
+    private ImmutableList<HealthCheck> health() {
+        ImmutableList<Json> items = fields.items("health", "Write [{\"tcp\": \"127.0.0.1:80\"}].");
+        if (items.size() > MOST_CHECKS) {
+            fields.refuse(
+                    "health",
+                    "a system has at most " + MOST_CHECKS + " health checks",
+                    "Join some in one command.");
+        }
+        ImmutableList.Builder<HealthCheck> checks = ImmutableList.builder();
+        for (Json item : items) {
+            JsonFields.of(item, ConfigKeys.HEALTH_CHECK, fields.problems())
+                    .flatMap(SupervisionReader::check)
+                    .ifPresent(checks::add);
+        }
+        return checks.build();
+    }
+
+    private static Optional<HealthCheck> check(JsonFields check) {
+        List<Kind> kinds = Arrays.stream(Kind.values()).filter(it -> check.has(it.key())).toList();
+        if (kinds.size() != 1) {
+            check.problems()
+                    .error(
+                            check.object().position(),
+                            "a health check needs exactly one kind, not " + kinds.size(),
+                            "The kinds are "
+                                    + ProblemText.list(
+                                            Arrays.stream(Kind.values()).map(Kind::key).toList())
+                                    + ".");
+            return Optional.empty();
+        }
+        Kind kind = kinds.get(0);
+        Duration interval = check.duration("interval", SHORTEST).orElse(Duration.ofSeconds(1));
+        Duration timeout = check.duration("timeout", SHORTEST).orElse(interval);
+        if (timeout.compareTo(interval) > 0) {
+            check.refuse(
+                    "timeout",
+                    "the timeout of a check is longer than its interval, "
+                            + Durations.spelled(interval),
+                    "Shorten it, or write a longer \"interval\".");
+        }
+        if (check.has("exists") && kind != Kind.FILE) {
+            check.refuse("exists", "\"exists\" is for a \"file\" only", "Remove it.");
+        }
+        return Optional.of(
+                new HealthCheck(
+                        kind,
+                        kind == Kind.COMMAND
+                                ? program(check, "command").words()
+                                : ImmutableList.of(target(check, kind)),
+                        check.flag("exists").orElse(true),
+                        interval,
+                        timeout,
+                        check.whole("rise", 1, 1000).orElse(2L).intValue(),
+                        check.whole("fall", 1, 1000).orElse(3L).intValue(),
+                        check.choice(
+                                        "then",
+                                        ImmutableMap.of(
+                                                "release", Fitness.UNFIT, "avoid", Fitness.AVOIDED))
+                                .orElse(Fitness.UNFIT)));
+    }
+
+    private static String target(JsonFields check, Kind kind) {
+        String remedy =
+                switch (kind) {
+                    case HTTP ->
+                            "Write a URL without a user, such as \"http://127.0.0.1/healthz\".";
+                    case TCP ->
+                            "Write a host and a port, such as \"127.0.0.1:443\" or \"[::1]:443\".";
+                    case PING -> "Write an address, such as \"10.0.0.1\".";
+                    case FILE -> "Write an absolute path.";
+                    default -> "Write its name, without a folder.";
+                };
+        Optional<String> target = check.text(kind.key(), remedy);
+        if (target.isPresent() && !isTarget(kind, target.get())) {
+            check.refuse(
+                    kind.key(),
+                    ProblemText.quoted(target.get())
+                            + " cannot be checked by \""
+                            + kind.key()
+                            + "\"",
+                    remedy);
+        }
+        return target.orElse("");
+    }
+
+    private static boolean isTarget(Kind kind, String text) {
+        return switch (kind) {
+            case HTTP -> text.matches("https?://.*") && isUrl(text);
+            case TCP -> text.matches("[^/?#]+:\\d+") && isUrl("tcp://" + text);
+            case PING -> HostSyntax.fault(text).isEmpty();
+            case FILE -> text.matches("/\\P{Cntrl}+");
+            default -> text.matches("[^/\\p{Cntrl}]+");
+        };
+    }
+
+    private static boolean isUrl(String text) {
+        try {
+            URI url = new URI(text);
+            return url.getHost() != null
+                    && url.getUserInfo() == null
+                    && url.getPort() != 0
+                    && url.getPort() <= 65_535;
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    private static Program program(JsonFields of, String key) {
+        Optional<Json> value = of.object().find(key);
+        if (value.isEmpty()) {
+            return Program.NONE;
+        }
+        Program program = program(value.get());
+        if (!program.isPresent()
+                || program.name().isEmpty()
+                || !ToolReader.isScript(program.name())
+                || program.toString().contains("\0")) {
+            of.refuse(
+                    key,
+                    key + " must begin with the name of a script or an absolute path",
+                    "Write a string, or a list of strings.");
+        } else if (CharMatcher.anyOf("\"'|&;<>$`").matchesAnyOf(value.get().scalar().orElse(""))) {
+            of.refuse(
+                    key,
+                    "no shell reads " + key,
+                    "Write a list of words, such as [\"/bin/sh\", \"-c\", \"...\"].");
+        }
+        return program;
+    }
+
+    /** Reads a list of words, or a text with blanks between them. Anything else has no words. */
+    static Program program(Json value) {
+        if (value instanceof Json.Text text) {
+            return new Program(
+                    ImmutableList.copyOf(Splitter.on(' ').omitEmptyStrings().split(text.value())));
+        }
+        return value instanceof Json.Items list
+                        && list.items().stream().allMatch(Json.Text.class::isInstance)
+                ? new Program(
+                        list.items().stream()
+                                .flatMap(it -> it.scalar().stream())
+                                .collect(ImmutableList.toImmutableList()))
+                : Program.NONE;
+    }
+
+    /** The values of a system that name programs. */
+    static List<Json> programs(Json.Members system) {
+        List<Json> values = checks(system, Kind.COMMAND);
+        for (String key : List.of("check", "run", "change", "fence")) {
+            system.find(key).ifPresent(values::add);
+        }
+        return values;
+    }
+
+    /** The targets of the health checks of one kind. */
+    static List<Json> checks(Json.Members system, Kind kind) {
+        List<Json> values = new ArrayList<>();
+        for (Json check : system.items("health")) {
+            check.as(Json.Members.class).flatMap(it -> it.find(kind.key())).ifPresent(values::add);
+        }
+        return values;
+    }
+}

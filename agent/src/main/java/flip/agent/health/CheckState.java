@@ -1,0 +1,58 @@
+package flip.agent.health;
+
+import flip.membership.protocol.Fitness;
+import flip.systems.Event;
+import flip.systems.catalog.HealthCheck;
+import java.util.Optional;
+
+/** Turns the tries of one health check into a fitness, by {@code rise} and {@code fall}. */
+final class CheckState {
+    /**
+     * Equal results in a row after which a check may be undecided again. So one that fails now and
+     * then does not cause a view each time.
+     */
+    private static final int STEADY = 10;
+
+    private boolean tried;
+    private boolean passing;
+
+    /** Results in a row that speak against {@link #passing}, and that speak for it. */
+    private int against;
+
+    private int steady = STEADY;
+    private String reason = "";
+    private final String system;
+    private final HealthCheck check;
+
+    CheckState(String system, HealthCheck check) {
+        this.system = system;
+        this.check = check;
+    }
+
+    /** Takes the result of a try. The first one decides alone. */
+    Event.Checked tried(Optional<String> failure) {
+        if (failure.isPresent() && (!tried || passing)) {
+            reason = check + ": " + failure.get();
+        }
+        if (tried && failure.isEmpty() == passing) {
+            steady = against > 0 ? 0 : Math.min(STEADY, steady + 1);
+            against = 0;
+        } else if (!tried || ++against >= (passing ? check.fall() : check.rise())) {
+            passing = failure.isEmpty();
+            against = 0;
+            steady = STEADY;
+        }
+        tried = true;
+        Fitness fitness = fitness();
+        String words = fitness == Fitness.RISING ? check + ": it has begun to pass" : reason;
+        return new Event.Checked(system, fitness, fitness == Fitness.FIT ? "" : words);
+    }
+
+    private Fitness fitness() {
+        boolean undecided = against > 0 && steady == STEADY;
+        if (passing) {
+            return undecided ? Fitness.FALLING : Fitness.FIT;
+        }
+        return undecided && check.failure() == Fitness.UNFIT ? Fitness.RISING : check.failure();
+    }
+}

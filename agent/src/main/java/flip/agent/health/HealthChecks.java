@@ -1,0 +1,134 @@
+package flip.agent.health;
+
+import flip.membership.protocol.Fitness;
+import flip.systems.Event;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.SystemSpec;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+/** Runs the health checks of the systems that this server carries. Only on the event loop. */
+public final class HealthChecks {
+    /** Source of what is checked without being configured. */
+    private static final String HOST = "host";
+
+    private record Key(String system, HealthCheck check) {}
+
+    private final Map<Key, Future<?>> running = new HashMap<>();
+    private final Map<String, SystemHealth> systems = new TreeMap<>();
+    private boolean begun;
+    private final NodeAccess node;
+
+    public HealthChecks(NodeAccess node) {
+        this.node = node;
+    }
+
+    /** Starts the checks of a catalog, and ends all others. Unchanged ones go on. */
+    public void use(Catalog catalog) {
+        Set<Key> ended = new HashSet<>(running.keySet());
+        for (SystemSpec spec : catalog.systems().values()) {
+            for (HealthCheck check : spec.supervision().health()) {
+                Key key = new Key(spec.name(), check);
+                if (spec.servers().contains(node.self())) {
+                    ended.remove(key);
+                    running.computeIfAbsent(key, this::start);
+                }
+            }
+        }
+        for (Key key : ended) {
+            Objects.requireNonNull(running.remove(key)).cancel(true);
+            of(key.system()).forget(key);
+        }
+        begun = true;
+    }
+
+    private Future<?> start(Key key) {
+
+        // Otherwise another server may release data for one whose service does not run.
+        Fitness unknown =
+                key.check().failure() == Fitness.UNFIT && !(begun && isOwner(key.system()))
+                        ? Fitness.RISING
+                        : Fitness.FALLING;
+        of(key.system())
+                .found(
+                        key,
+                        new Event.Checked(
+                                key.system(), unknown, key.check() + ": not checked yet"));
+        CheckState state = new CheckState(key.system(), key.check());
+        return new RunningCheck(key.check(), attempt(key))
+                .begin(
+                        failure ->
+                                node.execute(
+                                        () -> {
+                                            if (running.containsKey(key)) {
+                                                of(key.system()).found(key, state.tried(failure));
+                                            }
+                                        }));
+    }
+
+    private Supplier<Optional<String>> attempt(Key key) {
+        HealthCheck check = key.check();
+        return switch (check.kind()) {
+            case COMMAND -> () -> command(key);
+            case PLUGIN ->
+                    () -> node.plugins().failure(check.target(), key.system(), check.timeout());
+            default -> new BuiltInCheck(check)::failure;
+        };
+    }
+
+    private Optional<String> command(Key key) {
+        RunOutcome outcome =
+                node.run(
+                                new Program(key.check().words()),
+                                "health",
+                                key.system(),
+                                node.firstDatum(key.system()),
+                                List.of(),
+                                key.check().timeout())
+                        .join();
+        return Optional.of(outcome.reason()).filter(reason -> !reason.isEmpty());
+    }
+
+    /** Takes what a look at the interfaces and drivers of this host has found, by system. */
+    public void looked(Map<String, Event.Checked> lacking) {
+        lacking.forEach((system, finding) -> of(system).found(HOST, finding));
+        systems.forEach(
+                (system, health) -> {
+                    if (!lacking.containsKey(system)) {
+                        health.forget(HOST);
+                    }
+                });
+    }
+
+    private SystemHealth of(String system) {
+        return systems.computeIfAbsent(
+                system,
+                it -> new SystemHealth(system, node::execute, node::tell, () -> isOwner(system)));
+    }
+
+    private boolean isOwner(String system) {
+        return node.plan().ours().stream().anyMatch(placed -> placed.spec().name().equals(system));
+    }
+
+    /** Reason of each check that does not pass. */
+    public List<String> reasons() {
+        return systems.values().stream().flatMap(SystemHealth::reasons).toList();
+    }
+
+    /** Ends all checks. */
+    public void stop() {
+        running.values().forEach(it -> it.cancel(true));
+        running.clear();
+    }
+}

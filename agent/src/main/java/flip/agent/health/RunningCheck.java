@@ -1,0 +1,67 @@
+package flip.agent.health;
+
+import flip.systems.catalog.HealthCheck;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** One health check, which tries again and again on a thread of its own. */
+final class RunningCheck {
+    /** Most tries that have not ended. A try may hang for ever, on a disk or a name server. */
+    private static final int MOST_OPEN = 8;
+
+    private final Semaphore open = new Semaphore(MOST_OPEN);
+    private final HealthCheck check;
+    private final Supplier<Optional<String>> attempt;
+
+    RunningCheck(HealthCheck check, Supplier<Optional<String>> attempt) {
+        this.check = check;
+        this.attempt = attempt;
+    }
+
+    /** Begins the tries. They end when the result is cancelled. */
+    Future<?> begin(Consumer<Optional<String>> results) {
+        return Threads.POOL.submit(() -> repeat(results));
+    }
+
+    private void repeat(Consumer<Optional<String>> results) {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                long nextNanos = System.nanoTime() + check.interval().toNanos();
+                results.accept(failure());
+                TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<String> failure() throws InterruptedException {
+        try {
+            // A plugin that hangs is switched off, and does not make the server unfit.
+            return check.kind() == HealthCheck.Kind.PLUGIN
+                    ? attempt.get()
+                    : Threads.within(check.timeout(), this::tryOnce);
+        } catch (TimeoutException e) {
+            return Optional.of("no answer within " + check.timeout().toMillis() + " ms");
+        } catch (ExecutionException | OutOfMemoryError e) { // Also when the host is out of threads.
+            return Optional.of("it cannot run: " + e.getMessage());
+        }
+    }
+
+    private Optional<String> tryOnce() {
+        if (!open.tryAcquire()) {
+            return Optional.of(MOST_OPEN + " earlier tries still hang");
+        }
+        try {
+            return attempt.get();
+        } finally {
+            open.release();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Health checks, checks of data, hooks and plugins (docs/health.md). */
+@NullMarked
+package flip.agent.health;
+
+import org.jspecify.annotations.NullMarked;

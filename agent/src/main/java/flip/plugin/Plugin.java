@@ -1,0 +1,49 @@
+package flip.plugin;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Code of your own that runs in the agent. A plugin implements one or more of the nested
+ * interfaces, and is found by {@link java.util.ServiceLoader} under this one.
+ *
+ * <p>Each call has a thread of its own, and a time limit. A plugin that throws, or exceeds the
+ * limit, is switched off until the agent restarts.
+ */
+public interface Plugin {
+    /** Name in the configuration: letters, digits, underscores and hyphens. */
+    String name();
+
+    /** Health check, configured as {@code {"plugin": "NAME"}}. */
+    interface Check extends Plugin {
+        /** Returns why this server cannot serve the system, in one line; empty if it can. */
+        Optional<String> failure(String system);
+    }
+
+    /** Listener, which needs no configuration. Its calls come in order, and have 10 s each. */
+    interface Listener extends Plugin {
+        /** A quorum gave a datum to these servers. */
+        void assigned(String system, String datum, List<String> owners, List<String> previous);
+
+        /** This server has acquired a datum, or has released it. */
+        void happened(String system, String datum, boolean held);
+    }
+
+    /**
+     * Replacement of both scripts, configured as {@code "driver": "plugin/NAME"}. Both methods must
+     * be safe to call twice.
+     */
+    interface Driver extends Plugin {
+        /**
+         * Acquires a datum. Returns why that failed; empty after a success. The thread is
+         * interrupted when the lease ends, and must then return at once.
+         */
+        Optional<String> alive(String datum, Map<String, String> variables)
+                throws InterruptedException;
+
+        /** Releases a datum, which another process may have acquired. Returns why that failed. */
+        Optional<String> down(String datum, Map<String, String> variables)
+                throws InterruptedException;
+    }
+}

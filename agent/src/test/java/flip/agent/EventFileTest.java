@@ -1,0 +1,48 @@
+package flip.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import flip.agent.admin.PastEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EventFileTest {
+    @TempDir private Path folder;
+
+    @Test
+    void eventsOutliveARestartAndHalfALine() throws IOException {
+        try (EventFile first = new EventFile(folder)) {
+            first.add("move", "one\n9\tforged");
+            await().until(() -> first.after(0).size() == 1);
+        }
+        Files.writeString(folder.resolve("events"), "2\t2026", StandardOpenOption.APPEND);
+
+        try (EventFile second = new EventFile(folder)) {
+            second.add("move", "two");
+
+            await().until(() -> second.after(0).size() == 2);
+            assertThat(second.after(1)).extracting(PastEvent::text).containsExactly("two");
+        }
+    }
+
+    @Test
+    void theOldestEventsMakeRoom() throws IOException {
+        try (EventFile file = new EventFile(folder)) {
+            for (int count = 1; count <= 1000; count++) {
+                long id = count;
+                file.add("script", "x".repeat(1900));
+                if (id % 100 == 0) {
+                    await().until(() -> !file.after(id - 1).isEmpty());
+                }
+            }
+
+            assertThat(file.after(0))
+                    .hasSizeBetween(EventFile.LIMIT_BYTES / 2000, EventFile.LIMIT_BYTES / 950);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package flip.agent.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.cli.Commands;
+import flip.agent.health.ProgramRunner;
+import flip.agent.script.OfferedPrograms;
+import flip.agent.script.ScriptFolders;
+import flip.systems.catalog.Program;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SupervisionReaderTest {
+    private static String file(String keys) {
+        return ("{'key': 'a key of sixteen or more', 'servers': {'a': {'ip': '127.0.0.1', 'port': 1, 'systems': ['s']}}, 'cluster': {'system': {'s': {'run': '/bin/sleep 5', "
+                        + keys
+                        + "}}}}")
+                .replace('\'', '"');
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+        'health': [{'tcp': 'x:1', 'timeout': 2000}] # longer than its interval
+        'health': [{'tcp': 'x:1', 'ping': 'x'}]     # exactly one kind
+        'health': [{'tcp': 'x:70000'}]              # Write a host and a port
+        'health': [{'http': 'ftp://x'}]             # Write a URL
+        'health': [{'file': 'here'}]                # absolute path
+        'health': [{'command': 'a | b'}]            # no shell reads command
+        'check': []                                 # must begin with the name
+        'fence': 'flip/jobs'                        # must begin with the name
+        'alive': 'up'                               # cannot be used together
+        'failback': 'never'                         # auto, manual or a duration
+        """)
+    void aMistakeIsRefusedWithItsPlace(String keys, String words) {
+        assertThat(Fixtures.problems(file(keys))).contains("error: $.cluster.system.s.", words);
+    }
+
+    @Test
+    void anAutomaticFailbackHasTheDigestOfEarlierVersions() {
+        assertThat(Fixtures.catalog(file("'failback': 'auto'")).configuration().text())
+                .doesNotContain("failback");
+        assertThat(Fixtures.catalog(file("'failback': '5 min'")).configuration().text())
+                .contains("failback");
+    }
+
+    @Test
+    void theClusterCanBringNeitherArgumentsNorPrograms(@TempDir Path folder) throws IOException {
+        Path later =
+                Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));
+        Settings own = Fixtures.accepted(file("'retries': 1"), new LocalIdSource.Anyone());
+        ScriptFolders folders =
+                new OfferedPrograms(
+                                own.scriptsDirs(),
+                                ImmutableSortedSet.copyOf(OfferedPrograms.pathsIn(own.catalog())))
+                        .folders();
+
+        try (ProgramRunner runner = new ProgramRunner(folders, own, later)) {
+            assertThat(
+                            List.of(
+                                    "/bin/sleep 5",
+                                    "/bin/sleep 6",
+                                    "/bin/sleep 7",
+                                    "/bin/sleep",
+                                    "/bin/sh"))
+                    .filteredOn(
+                            it ->
+                                    runner.find(
+                                                    new Program(
+                                                            ImmutableList.copyOf(
+                                                                    it.split(" ", -1))))
+                                            instanceof ScriptFolders.Found.Script)
+                    .containsExactly("/bin/sleep 5", "/bin/sleep 7");
+        }
+    }
+
+    @Test
+    void validateRefusesWhatThisHostLacks(@TempDir Path folder) throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("flip.json"),
+                        file(
+                                "'health': [{'command': 'nosuch'}, {'interface': 'nosuch0'}, {'plugin': 'nosuch'}]"));
+        StringWriter said = new StringWriter();
+
+        int code =
+                Commands.run(
+                        new String[] {"validate", file.toString()},
+                        (config, id) -> 0,
+                        new PrintWriter(said),
+                        new PrintWriter(said));
+
+        assertThat(code).isEqualTo(1);
+        assertThat(said.toString())
+                .containsSubsequence(
+                        "there is no script",
+                        "health[0].command",
+                        "no interface nosuch0",
+                        "put its jar into plugins_dir");
+    }
+}

@@ -1,0 +1,131 @@
+package flip.agent.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Fitness;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.HealthCheck.Kind;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HealthCheckTest {
+    private static final Duration LONG = Duration.ofSeconds(20);
+
+    @TempDir private Path folder;
+
+    private static HealthCheck check(Kind kind, String target, Duration timeout) {
+        return new HealthCheck(
+                kind, ImmutableList.of(target), false, timeout, timeout, 2, 3, Fitness.UNFIT);
+    }
+
+    private static Optional<String> failure(Kind kind, String target) {
+        return new BuiltInCheck(check(kind, target, LONG)).failure();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "+---++, fit falling falling unfit rising fit",
+        "-+-++, unfit rising unfit unfit fit",
+        "+-+-+---, fit falling fit fit fit fit fit unfit"
+    })
+    void riseAndFallDecideAndDoubtIsNotRepeated(String tries, String words) {
+        CheckState state = new CheckState("web", check(Kind.TCP, "x:1", LONG));
+
+        assertThat(
+                        tries.chars()
+                                .mapToObj(
+                                        it ->
+                                                state.tried(
+                                                                it == '+'
+                                                                        ? Optional.empty()
+                                                                        : Optional.of("no"))
+                                                        .fitness()
+                                                        .word()))
+                .containsExactly(words.split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HTTP/1.1 204 No Content,",
+        "HTTP/1.0 302 Found,",
+        "HTTP/1.1 503 Busy, status 503",
+        "SSH-2.0-OpenSSH, the answer is not HTTP"
+    })
+    void theStatusOfAnAnswerCounts(String answer, String reason) throws IOException {
+        try (ServerSocket server = new ServerSocket(0)) {
+            CompletableFuture<Optional<String>> failure =
+                    CompletableFuture.supplyAsync(
+                            () -> failure(Kind.HTTP, "http://127.0.0.1:" + server.getLocalPort()));
+            try (Socket asked = server.accept()) {
+                asked.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
+
+                assertThat(failure).succeedsWithin(LONG).isEqualTo(Optional.ofNullable(reason));
+            }
+        }
+    }
+
+    @Test
+    void aPortMustAccept() throws IOException {
+        String target;
+        try (ServerSocket server = new ServerSocket(0)) {
+            target = "127.0.0.1:" + server.getLocalPort();
+            assertThat(failure(Kind.TCP, target)).isEmpty();
+        }
+
+        assertThat(failure(Kind.TCP, target)).contains("Connection refused");
+    }
+
+    @Test
+    void processesFilesAndInterfacesAreLookedFor() {
+        assertThat(failure(Kind.PROCESS, "java")).isEmpty();
+        assertThat(failure(Kind.PROCESS, "jav")).contains("no such process runs");
+        assertThat(failure(Kind.FILE, folder + "/maintenance")).isEmpty();
+        assertThat(failure(Kind.FILE, folder.toString())).contains("it exists");
+        assertThat(failure(Kind.INTERFACE, "lo")).isEmpty();
+    }
+
+    @Test
+    void aCheckThatHangsHasFailedAndTakesFewThreads() {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        Queue<Optional<String>> results = new ConcurrentLinkedQueue<>();
+
+        Future<?> running =
+                new RunningCheck(check(Kind.FILE, "/x", Duration.ofMillis(20)), answer::join)
+                        .begin(results::add);
+        await().until(() -> results.contains(Optional.of("8 earlier tries still hang")));
+        answer.complete(Optional.empty());
+
+        await().until(() -> results.contains(Optional.<String>empty()));
+        running.cancel(true);
+        assertThat(results.remove()).contains("no answer within 20 ms");
+    }
+
+    @Test
+    void thePauseOfAServerThatFlapsGrowsAndIsForgiven() {
+        FlapPause pause = new FlapPause();
+
+        assertThat(
+                        Stream.of(0, 1, 2, 3, 60)
+                                .map(
+                                        it ->
+                                                pause.recovered(Duration.ofMinutes(it).toNanos())
+                                                        .toSeconds()))
+                .containsExactly(0L, 5L, 10L, 20L, 0L);
+    }
+}

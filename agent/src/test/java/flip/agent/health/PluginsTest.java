@@ -1,0 +1,91 @@
+package flip.agent.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import flip.agent.script.ScriptRun;
+import flip.plugin.Plugin;
+import flip.systems.RunOutcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PluginsTest {
+    private static final Duration LIMIT = Duration.ofMillis(500);
+
+    @TempDir private Path folder;
+
+    private record Doing(String name, Supplier<Optional<String>> work)
+            implements Plugin.Check, Plugin.Driver {
+        @Override
+        public Optional<String> failure(String system) {
+            return work.get();
+        }
+
+        @Override
+        public Optional<String> alive(String datum, Map<String, String> variables) {
+            return work.get();
+        }
+
+        @Override
+        public Optional<String> down(String datum, Map<String, String> variables) {
+            return Optional.empty();
+        }
+    }
+
+    @Test
+    void whatThrowsOrIsBrokenIsNamedAndCostsNothingElse() throws IOException {
+        Files.writeString(folder.resolve("broken.jar"), "noise");
+        Plugins plugins = Plugins.load(folder);
+        plugins.add(
+                "bad",
+                new Doing(
+                        "bad",
+                        () -> {
+                            throw new StackOverflowError("deep");
+                        }));
+        plugins.add("good", new Doing("good", () -> Optional.of("cold")));
+
+        assertThat(plugins.failure("bad", "web", LIMIT)).isEmpty();
+
+        assertThat(plugins.failure("good", "web", LIMIT)).contains("cold");
+        assertThat(plugins.problems().toString())
+                .containsSubsequence("bad is switched off", "deep", "broken.jar is switched off");
+    }
+
+    @Test
+    void noDownSucceedsWhileAnAliveHangs() {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("slow", new Doing("slow", answer::join));
+
+        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Failed.class);
+        assertThat(run(plugins, true)).isInstanceOf(RunOutcome.NotStarted.class);
+        answer.complete(Optional.empty());
+
+        await().until(() -> run(plugins, true) instanceof RunOutcome.Succeeded);
+        assertThat(run(plugins, false).reason()).isEqualTo("plugin slow is switched off");
+    }
+
+    private RunOutcome run(Plugins plugins, boolean down) {
+        return plugins.run(
+                        new ScriptRun(
+                                1,
+                                "plugin/slow",
+                                List.of("x"),
+                                Map.of(),
+                                folder,
+                                LIMIT,
+                                down,
+                                ScriptRun.NO_LEASE))
+                .join();
+    }
+}

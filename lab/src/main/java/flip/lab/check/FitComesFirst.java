@@ -1,0 +1,73 @@
+package flip.lab.check;
+
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.NodeStatus;
+import flip.systems.Run;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.SystemSpec;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * I13: while a fit server is there, no datum is acquired by one that is known to be unfit for it,
+ * or released for such a one. Under {@code keep}, no datum is released for nobody.
+ */
+final class FitComesFirst implements Invariant {
+    private final Truth truth;
+
+    FitComesFirst(Truth truth) {
+        this.truth = truth;
+    }
+
+    @Override
+    public void running(ServerId server, Run run, NodeStatus status) {
+        long version = status.view().configVersion().version();
+        NodeStatus.SystemStatus system = status.systems().get(run.system());
+        if (system == null || version != status.configurationVersion()) {
+            return;
+        }
+        for (SystemSpec spec : truth.systems(version)) {
+            if (spec.name().equals(run.system()) && spec.supervision().isPlacedByFitness()) {
+                spec.groups().stream()
+                        .filter(group -> group.find(run.datum()).isPresent())
+                        .map(DataGroup::name)
+                        .forEach(
+                                group ->
+                                        check(
+                                                status.view(),
+                                                spec,
+                                                group,
+                                                Objects.requireNonNull(system.groups().get(group))
+                                                        .owners()));
+            }
+        }
+    }
+
+    private static void check(View view, SystemSpec spec, String group, List<ServerId> owners) {
+        List<ServerId> up = spec.servers().stream().filter(view::isUp).toList();
+        List<ServerId> able =
+                up.stream()
+                        .filter(
+                                it ->
+                                        !view.exclusions()
+                                                .contains(new Exclusion(it, spec.name(), group)))
+                        .filter(it -> view.fitness(it, spec.name()) != Fitness.UNFIT)
+                        .toList();
+        boolean anyFit =
+                able.stream()
+                        .anyMatch(
+                                it ->
+                                        view.fitness(it, spec.name()) == Fitness.WAITING
+                                                || (view.fitness(it, spec.name()) == Fitness.FIT
+                                                        && !view.isExcluded(
+                                                                it, spec.name(), group)));
+        boolean kept = !up.isEmpty() && !spec.supervision().releasesWhenAllFail();
+        if (owners.isEmpty() ? anyFit || kept : anyFit && !able.containsAll(owners)) {
+            throw new Violation(
+                    "I13", spec.name() + "/" + group + " goes to " + owners + " in " + view);
+        }
+    }
+}

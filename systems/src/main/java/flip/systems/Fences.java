@@ -1,0 +1,139 @@
+package flip.systems;
+
+import flip.membership.MemberStatus;
+import flip.membership.Notice;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.View;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Plan;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Fences that the data of a system wait for. The first server of the system that is up runs them,
+ * and tells the others by a {@link Remark}.
+ */
+final class Fences {
+    private final ServerId self;
+    private final List<Action> actions;
+
+    /** End of the wait for each open fence. The wait begins with a lease. */
+    private final Map<Fence, Moment> open = new LinkedHashMap<>();
+
+    private final Set<Fence> ended = new LinkedHashSet<>();
+    private final List<Fence> due = new ArrayList<>();
+    private final List<Exclusion> remarks = new ArrayList<>();
+
+    Fences(ServerId self, List<Action> actions) {
+        this.self = self;
+        this.actions = actions;
+    }
+
+    void succeeded(Fence fence) {
+        ended.add(fence);
+    }
+
+    void update(Moment now, Plan plan, MembershipSnapshot snapshot) {
+        due.clear();
+        remarks.clear();
+        List<Fence> all = new ArrayList<>();
+        for (SystemSpec spec : plan.systems().values()) {
+            if (spec.supervision().fence().isPresent() && spec.servers().contains(self)) {
+                for (Fence fence : needed(spec, snapshot)) {
+                    all.add(fence);
+                    update(now, spec, fence, snapshot);
+                }
+            }
+        }
+        ended.retainAll(all);
+        open.keySet().retainAll(all);
+        open.keySet().removeAll(ended);
+    }
+
+    private void update(Moment now, SystemSpec spec, Fence fence, MembershipSnapshot snapshot) {
+        View view = snapshot.view();
+        boolean leased = snapshot.isUp(self) && snapshot.isLeased(now);
+        Moment until =
+                open.merge(
+                        fence,
+                        leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER,
+                        Moment::earlier);
+        if (spec.servers().stream().anyMatch(by -> view.exclusions().contains(remark(by, fence)))) {
+            ended.add(fence);
+        } else if (!until.isAfter(now) && ended.add(fence)) {
+            actions.add(
+                    new Action.Tell(
+                            new Notice.Warned(
+                                    "the fence of "
+                                            + fence.server()
+                                            + " did not succeed within fence_timeout: "
+                                            + spec.name()
+                                            + " goes on without it")));
+        }
+        boolean first = spec.servers().stream().filter(view::isUp).limit(1).anyMatch(self::equals);
+        if (first && ended.contains(fence)) {
+            remarks.add(remark(self, fence));
+        } else if (first && leased) {
+            due.add(fence);
+        }
+    }
+
+    /** A server that speaks as a newer incarnation has proven that it let go. */
+    private List<Fence> needed(SystemSpec spec, MembershipSnapshot snapshot) {
+        List<Fence> needed = new ArrayList<>();
+        for (ServerId server : spec.servers()) {
+            ServerState agreed = snapshot.view().serverStates().get(server);
+            if (agreed != null && agreed.state() == ServerState.State.DOWN) {
+                MemberStatus member = snapshot.members().get().get(server);
+                if (member != null && !member.incarnation().isAfter(agreed.incarnation())) {
+                    needed.add(new Fence(spec.name(), server, agreed.incarnation()));
+                }
+            }
+        }
+        return needed;
+    }
+
+    private static Exclusion remark(ServerId by, Fence fence) {
+        Incarnation incarnation = fence.incarnation();
+        String which =
+                fence.server()
+                        + ", identity "
+                        + Long.toHexString(incarnation.identity())
+                        + ", incarnation "
+                        + incarnation.number();
+        return new Remark(by, fence.system(), Remark.FENCED, which).entry();
+    }
+
+    /** Returns whether data of the system may be acquired. */
+    boolean allow(SystemSpec spec) {
+        return open.isEmpty()
+                || spec.policy() != SystemSpec.NoQuorumPolicy.STOP
+                || open.keySet().stream().noneMatch(fence -> fence.system().equals(spec.name()));
+    }
+
+    boolean isAnyOpen() {
+        return !open.isEmpty();
+    }
+
+    /** Fences that this server must run now. */
+    List<Fence> due() {
+        return due.isEmpty() ? List.of() : List.copyOf(due);
+    }
+
+    List<Exclusion> remarks() {
+        return remarks;
+    }
+
+    Moment wakeAt() {
+        return open.values().stream().reduce(Moment.FOREVER, Moment::earlier);
+    }
+}

@@ -1,0 +1,156 @@
+package flip.systems;
+
+import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Placement;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Fitness of this server for one system, and whether it asks to be excluded for that.
+ *
+ * <p>A plan has no memory. The exclusions are that memory: a server that is not fit stays excluded
+ * while it has no data, and does not ask while no better server is there. So data stay where they
+ * are when all servers fail.
+ */
+final class LocalFitness {
+    private final ServerId self;
+    private final String system;
+    private Fitness checked = Fitness.FIT;
+    private String reason = "";
+    private boolean excluded;
+
+    /** Whether this server lost its data, and they do not return yet. */
+    private boolean waiting;
+
+    private Moment failbackAt = Moment.FOREVER;
+
+    /** Moment at which {@link #excluded} changes although no server is better or worse. */
+    private Moment tieEndsAt = Moment.FOREVER;
+
+    /** Place of this server in the cluster. */
+    enum Standing {
+        /** It was never up. */
+        NEW,
+        /** It was up before, and is not now. */
+        RETURNING,
+        UP
+    }
+
+    LocalFitness(ServerId self, String system) {
+        this.self = self;
+        this.system = system;
+    }
+
+    void checked(Fitness fitness, String why) {
+        checked = fitness;
+        reason = why;
+    }
+
+    /** Ends the wait for the failback. */
+    void failback() {
+        waiting = false;
+        failbackAt = Moment.FOREVER;
+    }
+
+    /** Returns the entries that this server wants in the view. */
+    List<Exclusion> update(Moment now, Plan plan, Standing standing) {
+        SystemSpec spec = plan.systems().get(system);
+        Moment tieEndedAt = tieEndsAt;
+        tieEndsAt = Moment.FOREVER;
+        if (spec == null || !spec.servers().contains(self)) {
+            failback();
+            return List.of();
+        }
+        updateWaiting(now, plan, spec.supervision().failback(), standing);
+        Fitness fitness = checked == Fitness.FIT && waiting ? Fitness.WAITING : checked;
+        if (fitness == Fitness.FIT) {
+            excluded = false;
+            return List.of();
+        }
+        if (standing != Standing.UP) {
+            excluded = waiting || fitness != Fitness.FALLING;
+        } else if (fitness.isDecided()) {
+            decide(now, plan, spec, fitness, tieEndedAt);
+        } else {
+            excluded |= !owners(plan).contains(self);
+        }
+        String why = fitness == Fitness.WAITING ? failbackWords(spec) : reason;
+        Exclusion remark = new Remark(self, system, fitness.word(), why).entry();
+        return excluded
+                ? List.of(new Exclusion(self, system, Exclusion.ALL), remark)
+                : List.of(remark);
+    }
+
+    private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing) {
+        boolean up = standing == Standing.UP;
+        if (failback.isZero() || (up && owners(plan).contains(self))) {
+            failback();
+        } else if (up
+                ? checked != Fitness.FIT && checked != Fitness.FALLING
+                : standing == Standing.RETURNING) {
+            waiting = true;
+            failbackAt = Moment.FOREVER;
+        } else if (!failbackAt.isAfter(now)) {
+            failback();
+        } else if (waiting && !failback.equals(Supervision.MANUAL)) {
+            failbackAt = Moment.earlier(failbackAt, now.plus(failback));
+        }
+    }
+
+    private void decide(
+            Moment now, Plan plan, SystemSpec spec, Fitness fitness, Moment tieEndedAt) {
+        View view = plan.view();
+        Set<ServerId> owners = owners(plan);
+        boolean owner = owners.contains(self);
+        if (spec.servers().stream().anyMatch(other -> isSuccessor(other, view, spec, fitness))) {
+            excluded = true;
+        } else if ((owner ? spec.servers() : owners)
+                .stream()
+                        .filter(it -> !it.equals(self) && view.isUp(it))
+                        .allMatch(it -> fitness.isBetterThan(view.fitness(it, system)))) {
+            excluded = false;
+        } else if (!tieEndedAt.isAfter(now)) {
+            excluded = !owner;
+        } else if (excluded == owner) {
+            // Not at once: the answer to the last request may be on its way, and undo this one.
+            tieEndsAt = Moment.earlier(tieEndedAt, now.plus(plan.timing().pingTimeout()));
+        }
+    }
+
+    private boolean isSuccessor(ServerId other, View view, SystemSpec spec, Fitness own) {
+        return !other.equals(self)
+                && view.isUp(other)
+                && view.fitness(other, system).isBetterThan(own)
+                && spec.groups().stream()
+                        .anyMatch(group -> Placement.isAble(spec, view, other, group));
+    }
+
+    private Set<ServerId> owners(Plan plan) {
+        return plan.groups().values().stream()
+                .filter(placed -> placed.spec().name().equals(system))
+                .flatMap(placed -> placed.owners().stream())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private String failbackWords(SystemSpec spec) {
+        Duration failback = spec.supervision().failback();
+        return failback.equals(Supervision.MANUAL)
+                ? "run `flip failback` on " + self
+                : "it must be up and fit for " + failback.toSeconds() + " s";
+    }
+
+    /** Moment at which {@link #update} is due. */
+    Moment wakeAt() {
+        return Moment.earlier(failbackAt, tieEndsAt);
+    }
+}

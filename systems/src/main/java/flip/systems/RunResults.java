@@ -1,0 +1,147 @@
+package flip.systems;
+
+import flip.membership.Notice;
+import flip.membership.protocol.Moment;
+import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Takes the end of a run, or the loss of a datum, and notes what that means for its group. */
+final class RunResults {
+    /** Time without a failure after which a datum has all its retries again. */
+    private static final Duration FORGIVEN_AFTER = Duration.ofSeconds(90);
+
+    private final DesiredState desiredState;
+    private final Holdings holdings;
+    private final PendingGroups pendingGroups;
+    private final Acquirer acquirer;
+    private final Releaser releaser;
+    private final ReconcileTrigger trigger;
+    private final List<Action> actions;
+    private final Map<DatumName, Failures> failures = new TreeMap<>();
+
+    /** Failures of a datum after an {@code alive} that succeeded. */
+    private record Failures(int count, Moment forgivenAt) {}
+
+    RunResults(
+            DesiredState desiredState,
+            Holdings holdings,
+            PendingGroups pendingGroups,
+            Acquirer acquirer,
+            Releaser releaser,
+            ReconcileTrigger trigger,
+            List<Action> actions) {
+        this.desiredState = desiredState;
+        this.holdings = holdings;
+        this.pendingGroups = pendingGroups;
+        this.acquirer = acquirer;
+        this.releaser = releaser;
+        this.trigger = trigger;
+        this.actions = actions;
+    }
+
+    /** Takes the outcome of a run. */
+    void runEnded(Moment now, Run run, RunOutcome runOutcome) {
+        DatumName name = new DatumName(run.system(), run.datum());
+        Holding holding =
+                holdings.find(name)
+                        .orElseThrow(() -> new AssertionError("a run without a holding: " + run));
+        Holding.RunResult result = holdings.ended(now, holding, run.verb(), runOutcome);
+
+        // A run that was ended because nobody needed it any more did not fail.
+        boolean failed =
+                result == Holding.RunResult.NOT_ACQUIRED
+                        || result == Holding.RunResult.NOT_RELEASED;
+        tell(
+                new Notice.ScriptRan(
+                        run.system(),
+                        run.datum(),
+                        run.verb().word(),
+                        runOutcome.took(),
+                        failed,
+                        runOutcome.reason(),
+                        holding.consequence(result)));
+        desiredState.plan().find(name).ifPresent(placed -> runEnded(now, placed, holding, result));
+        trigger.ended(name);
+    }
+
+    /** Notes what that means for the group. It is held completely, or not at all. */
+    private void runEnded(
+            Moment now, PlacedGroup placed, Holding holding, Holding.RunResult result) {
+        switch (result) {
+            case ACQUIRED -> {
+                if (acquirer.isAlive(placed)) {
+                    pendingGroups.succeeded(placed);
+                }
+            }
+            case NOT_ACQUIRED -> {
+                pendingGroups.failed(
+                        now, placed, desiredState.history().previousOwners(holding.name()));
+                releaser.release(now, placed);
+            }
+            case UNLEASED -> {
+                pendingGroups.of(placed).unleased(holding.leasedUntil());
+                releaser.release(now, placed);
+            }
+            case DOWN_DUE, RELEASED, NOT_RELEASED -> {}
+        }
+    }
+
+    /** Releases a datum that may be gone. The plan decides whether it is acquired again. */
+    void lost(Moment now, DatumName name, String reason) {
+        holdings.find(name)
+                .filter(holding -> holding.state() == HoldingState.ALIVE)
+                .ifPresent(
+                        holding -> {
+                            tell(new Notice.Warned(name + " is lost: " + reason));
+                            holdings.release(now, holding);
+                            trigger.ended(name);
+                        });
+    }
+
+    /**
+     * Releases a datum that does not work. It is acquired again, and after too many failures by
+     * another server.
+     */
+    void failed(Moment now, DatumName name, String reason) {
+        Optional<PlacedGroup> placed = desiredState.plan().find(name);
+        if (holdings.state(name) != HoldingState.ALIVE || placed.isEmpty()) {
+            return;
+        }
+        SystemSpec spec = placed.get().spec();
+        failures.values().removeIf(it -> it.forgivenAt().isBefore(now));
+        int count = failures.getOrDefault(name, new Failures(0, now)).count() + 1;
+        failures.put(
+                name,
+                new Failures(
+                        count,
+                        now.plus(FORGIVEN_AFTER)
+                                .plus(spec.supervision().checkInterval())
+                                .plus(spec.timeout())
+                                .plus(spec.retryDelay())));
+        boolean last = count > (spec.supervision().run().isPresent() ? spec.retries() : 1);
+        pendingGroups.of(placed.get()).failedWhileHeld(now, count, last);
+        tell(
+                new Notice.Warned(
+                        name
+                                + " has failed: "
+                                + reason
+                                + (last
+                                        ? "; another server is asked to take it"
+                                        : "; it is started again")));
+        Holding holding = holdings.find(name).orElseThrow();
+        holding.failed(count, reason);
+        holdings.release(now, holding);
+        trigger.ended(name);
+    }
+
+    private void tell(Notice notice) {
+        actions.add(new Action.Tell(notice));
+    }
+}

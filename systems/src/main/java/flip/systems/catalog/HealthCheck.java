@@ -1,0 +1,54 @@
+package flip.systems.catalog;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Fitness;
+import java.time.Duration;
+
+/**
+ * Check whether a server may have the data of a system (docs/health.md).
+ *
+ * @param words what is checked: one word, or a program with its arguments
+ * @param exists whether a file must be there, or must not
+ * @param interval time from the start of one try to the start of the next
+ * @param timeout time after which a try has failed
+ * @param rise successes in a row after which the check passes
+ * @param fall failures in a row after which the check fails
+ * @param failure fitness of the server while the check fails
+ */
+public record HealthCheck(
+        Kind kind,
+        ImmutableList<String> words,
+        boolean exists,
+        Duration interval,
+        Duration timeout,
+        int rise,
+        int fall,
+        Fitness failure) {
+    /** Thing that is checked. */
+    public enum Kind {
+        HTTP,
+        TCP,
+        PROCESS,
+        PING,
+        FILE,
+        COMMAND,
+        INTERFACE,
+        PLUGIN;
+
+        /** Key in the configuration. */
+        public String key() {
+            return Ascii.toLowerCase(name());
+        }
+    }
+
+    /** The URL, address, name or path. */
+    public String target() {
+        return words.get(0);
+    }
+
+    @Override
+    public String toString() {
+        return kind.key() + " " + Ascii.truncate(String.join(" ", words), 100, "...");
+    }
+}

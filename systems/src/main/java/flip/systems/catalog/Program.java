@@ -1,0 +1,30 @@
+package flip.systems.catalog;
+
+import com.google.common.collect.ImmutableList;
+
+/**
+ * Program that a configuration names, with its arguments.
+ *
+ * @param words name or absolute path, and then the arguments; none if nothing is configured
+ */
+public record Program(ImmutableList<String> words) {
+    /** Stands for a key that is missing. */
+    public static final Program NONE = new Program(ImmutableList.of());
+
+    public boolean isPresent() {
+        return !words.isEmpty();
+    }
+
+    public String name() {
+        return words.get(0);
+    }
+
+    public ImmutableList<String> arguments() {
+        return words.subList(1, words.size());
+    }
+
+    @Override
+    public String toString() {
+        return String.join(" ", words);
+    }
+}

@@ -1,0 +1,76 @@
+package flip.systems.catalog;
+
+import com.google.common.collect.ImmutableList;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Checks, job and hooks of a system (docs/health.md).
+ *
+ * @param releasesWhenAllFail whether an unfit server holds nothing even if no other one is fit
+ * @param failback time for which a server must be back before data return to it; zero for at once,
+ *     or {@link #MANUAL}
+ * @param check tells whether a held datum is really there
+ * @param run job that runs for each held datum
+ * @param restart when a job that ended is started again: always, on-failure or never
+ * @param change runs on each server after a datum got another owner
+ * @param fence makes sure that a server which was voted down is off
+ * @param fenceTimeout longest wait for that
+ */
+public record Supervision(
+        ImmutableList<HealthCheck> health,
+        boolean releasesWhenAllFail,
+        Duration failback,
+        Program check,
+        Duration checkInterval,
+        Program run,
+        String restart,
+        Program change,
+        Program fence,
+        Duration fenceTimeout) {
+    /** Failback that waits for an operator. */
+    public static final Duration MANUAL = Duration.ofSeconds(-1);
+
+    /** The defaults. */
+    public static final Supervision NONE =
+            of(ImmutableList.of(), false, Duration.ZERO, Program.NONE);
+
+    /** Makes a supervision with only what decides where data are. */
+    public static Supervision of(
+            ImmutableList<HealthCheck> health,
+            boolean releasesWhenAllFail,
+            Duration failback,
+            Program fence) {
+        return new Supervision(
+                health,
+                releasesWhenAllFail,
+                failback,
+                Program.NONE,
+                Duration.ofSeconds(5),
+                Program.NONE,
+                "always",
+                Program.NONE,
+                fence,
+                Duration.ofSeconds(60));
+    }
+
+    /**
+     * Returns whether the placement reads the fitness of servers. Earlier versions of flip do not,
+     * and all servers must compute one plan (I3). So it needs a key that those versions refuse.
+     */
+    public boolean isPlacedByFitness() {
+        return !health.isEmpty() || releasesWhenAllFail || !failback.isZero();
+    }
+
+    /** All programs that are configured. */
+    public List<Program> programs() {
+        Stream<Program> checks =
+                health.stream()
+                        .filter(it -> it.kind() == HealthCheck.Kind.COMMAND)
+                        .map(it -> new Program(it.words()));
+        return Stream.concat(checks, Stream.of(check, run, change, fence))
+                .filter(Program::isPresent)
+                .toList();
+    }
+}

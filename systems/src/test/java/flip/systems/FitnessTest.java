@@ -1,0 +1,276 @@
+package flip.systems;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.Notice;
+import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Tool;
+import flip.systems.catalog.Verb;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Where one datum is while three servers fail and recover. Its home is a. */
+class FitnessTest {
+    private static final CatalogReader NONE =
+            text -> {
+                throw new IllegalArgumentException(text);
+            };
+    private static final Duration A_WHILE = Duration.ofSeconds(5);
+    private static final ImmutableList<HealthCheck> HEALTH =
+            ImmutableList.of(
+                    new HealthCheck(
+                            HealthCheck.Kind.PROCESS,
+                            ImmutableList.of("nginx"),
+                            true,
+                            A_WHILE,
+                            A_WHILE,
+                            1,
+                            1,
+                            Fitness.UNFIT));
+    private static final Program FENCE = new Program(ImmutableList.of("power_off"));
+
+    private Catalog catalog = Given.documented();
+    private Neighborhood all = new Neighborhood(catalog, NONE);
+
+    static List<Supervision> withAndWithoutChecks() {
+        return List.of(
+                Supervision.NONE, Supervision.of(HEALTH, false, Duration.ZERO, Program.NONE));
+    }
+
+    private void start(Supervision supervision) {
+        start(supervision, Given.group("x"));
+    }
+
+    private void start(Supervision supervision, DataGroup... groups) {
+        List<String> ids = List.of("a", "b", "c");
+        catalog =
+                Given.catalog(
+                        ids.stream().map(Given::server).toList(),
+                        Given.stopping(Given.spec(SystemSpec.Kind.SHARD, ids, List.of(groups)))
+                                .with(supervision));
+        all = new Neighborhood(catalog, NONE);
+        all.allStart();
+        all.passes(A_WHILE.multipliedBy(2));
+    }
+
+    private void become(Fitness fitness, String... servers) {
+        for (String server : servers) {
+            tell(server, new Event.Checked("ip", fitness, "the reason"));
+        }
+    }
+
+    private void tell(String server, Event event) {
+        all.house(server).step(event);
+        all.passes(A_WHILE);
+    }
+
+    private void crash(String server) {
+        all.house(server).dies();
+        all.house(server).held.clear();
+        all.passes(A_WHILE);
+    }
+
+    private void restart(String server) {
+        all.house(server).starts(catalog, NONE, Rules.ALL);
+        all.passes(A_WHILE);
+    }
+
+    private void assertOn(String server) {
+        assertThat(all.table()).containsExactly("x " + server);
+    }
+
+    @ParameterizedTest
+    @MethodSource("withAndWithoutChecks")
+    void theDatumStaysOnTheLastServerThatWasFit(Supervision supervision) {
+        start(supervision);
+
+        become(Fitness.UNFIT, "b", "a", "c");
+        crash("a");
+        all.house("a").starts(catalog, NONE, Rules.ALL);
+        become(Fitness.UNFIT, "a");
+
+        assertOn("c");
+        assertThat(all.house("c").runs).filteredOn(run -> run.verb() == Verb.ALIVE).hasSize(1);
+        assertThat(all.house("b").notices)
+                .extracting(Notice::sentence)
+                .contains("c is unfit for ip: the reason")
+                .anyMatch(it -> it.endsWith("before to a, because a is unfit"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("withAndWithoutChecks")
+    void aFaultThatAllServersShareMovesNothing(Supervision supervision) {
+        start(supervision);
+        all.house("a").runs.clear();
+
+        become(Fitness.FALLING, "a", "b", "c");
+        become(Fitness.UNFIT, "a", "b", "c");
+        become(Fitness.RISING, "c", "b", "a");
+        become(Fitness.FIT, "c", "b", "a");
+
+        assertThat(all.house("a").runs).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("withAndWithoutChecks")
+    void anAvoidedServerComesAfterAFitOneAndBeforeAnUnfitOne(Supervision supervision) {
+        start(supervision);
+
+        become(Fitness.AVOIDED, "b");
+        become(Fitness.UNFIT, "a");
+        assertOn("c");
+        become(Fitness.UNFIT, "c");
+        assertOn("b");
+        crash("b");
+        assertOn("a");
+    }
+
+    @Test
+    void underReleaseNobodyHasTheDatumUntilAServerIsFit() {
+        start(Supervision.of(HEALTH, true, Duration.ZERO, Program.NONE));
+
+        become(Fitness.UNFIT, "a", "b", "c");
+        become(Fitness.RISING, "b");
+        assertThat(all.table()).isEmpty();
+        become(Fitness.FIT, "b");
+        assertOn("b");
+    }
+
+    @Test
+    void aManualFailbackWaitsForTheOperator() {
+        start(Supervision.of(ImmutableList.of(), false, Supervision.MANUAL, Program.NONE));
+        crash("a");
+
+        restart("a");
+        all.passes(Duration.ofSeconds(30));
+        assertOn("b");
+        tell("a", new Event.Failback("ip"));
+        assertOn("a");
+    }
+
+    @Test
+    void aServerThatWasCutOffWaitsTooButStepsInForUnfitOnes() {
+        start(Supervision.of(HEALTH, false, Supervision.MANUAL, Program.NONE));
+        all.cut("a");
+        all.passes(A_WHILE);
+
+        all.heal();
+        become(Fitness.UNFIT, "c");
+        assertOn("b");
+        become(Fitness.UNFIT, "b");
+        assertOn("a");
+    }
+
+    @Test
+    void aDelayedFailbackCountsFromTheRecovery() {
+        start(Supervision.of(HEALTH, false, Duration.ofSeconds(7), Program.NONE));
+        become(Fitness.UNFIT, "a");
+
+        become(Fitness.FIT, "a");
+        assertOn("b");
+        all.passes(A_WHILE);
+        assertOn("a");
+    }
+
+    @Test
+    void aDatumThatFailsTwiceGoesElsewhere() {
+        start(Supervision.NONE);
+
+        tell("a", new Event.Failed("ip", "x", "not there"));
+        assertOn("a");
+        tell("a", new Event.Failed("ip", "x", "not there"));
+        assertOn("b");
+    }
+
+    @Test
+    void oneServerFencesAndAllNewOwnersWaitForIt() {
+        start(
+                Supervision.of(HEALTH, false, Duration.ZERO, FENCE),
+                Given.preferring("x", "a"),
+                Given.preferring("y", "a"));
+
+        crash("a");
+        assertThat(all.table()).isEmpty();
+        assertThat(all.house("c").node().dueFences()).isEmpty();
+        tell("b", new Event.Fenced(all.house("b").node().dueFences().get(0)));
+
+        assertThat(all.table()).containsExactly("x b", "y c");
+        assertThat(all.house("b").node().dueFences()).isEmpty();
+    }
+
+    @Test
+    void aFenceIsAwaitedNoLongerThanItsTimeout() {
+        start(Supervision.of(HEALTH, false, Duration.ZERO, FENCE));
+        crash("a");
+
+        all.passes(Supervision.NONE.fenceTimeout());
+
+        assertOn("b");
+    }
+
+    @Test
+    void aServerThatLeftIsNotFenced() {
+        start(Supervision.of(HEALTH, false, Duration.ZERO, FENCE));
+
+        tell("a", new Event.Leave());
+
+        assertOn("b");
+        assertThat(all.house("b").node().dueFences()).isEmpty();
+    }
+
+    @Test
+    void aServerThatBeginsToFailIsPassedOver() {
+        start(Supervision.of(HEALTH, false, Duration.ZERO, Program.NONE));
+
+        become(Fitness.FALLING, "b");
+        crash("a");
+
+        assertOn("c");
+    }
+
+    @Test
+    void anAddressStaysWhileAJobOfTheSameServerEnds() {
+        List<String> ids = List.of("a", "b");
+        all =
+                new Neighborhood(
+                        Given.catalog(
+                                ids.stream().map(Given::server).toList(),
+                                Given.spec(ids, "x"),
+                                Given.named(
+                                        Given.driven(Given.spec(ids, "job"), Tool.JOBS), "jobs")),
+                        NONE);
+        all.allStart();
+        all.passes(A_WHILE);
+
+        all.house("a").step(new Event.Leave());
+        all.until(() -> !all.table().contains("job a"));
+
+        assertOn("a");
+        all.until(() -> all.table().equals(List.of("job b", "x b")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("withAndWithoutChecks")
+    void aServerThatBeginsToRecoverTakesNothingBack(Supervision supervision) {
+        start(supervision);
+        become(Fitness.AVOIDED, "b", "c");
+        all.house("a").step(new Event.Checked("ip", Fitness.UNFIT, "the reason"));
+        all.until(() -> all.table().equals(List.of("x b")));
+
+        become(Fitness.RISING, "a");
+
+        assertOn("b");
+    }
+}
