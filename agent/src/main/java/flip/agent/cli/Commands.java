@@ -8,6 +8,7 @@ import flip.agent.cli.common.TextColors;
 import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
 import flip.agent.cli.init.InitCommand;
+import flip.agent.cli.migrate.ImportCommand;
 import flip.agent.config.FlipVersion;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -68,8 +69,11 @@ public final class Commands implements Runnable {
         for (Object command :
                 Arrays.asList(
                         new InitCommand(System.in, () -> TextColors.isTerminal(0)),
+                        new ImportCommand(),
                         new StatusCommand(),
+                        new EventsCommand(),
                         new PlanCommand(),
+                        new FailbackCommand(),
                         new DoctorCommand(),
                         new ValidateCommand(),
                         new KeygenCommand(),

@@ -1,0 +1,140 @@
+package flip.agent.cli.migrate;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableMap;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Translates a configuration of vippy. That is JavaScript, so single quotes and comments are read,
+ * too.
+ */
+final class VippyFile {
+    private static final ImmutableMap<String, String> INSTEAD =
+            ImmutableMap.of(
+                    "chat",
+                            "flip needs no multicast; the \"ip\" of each server must reach it on UDP and TCP port 2200",
+                    "chat_interface", "the servers talk over the network of their \"ip\"",
+                    "arp-cache", "nothing to set; flip shares new neighbours every second",
+                    "management",
+                            "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}",
+                    "logging",
+                            "flip logs to standard output, which systemd keeps; set \"log_level\"",
+                    "plugins", "write \"health\" checks, a \"change\" script, or a plugin in Java");
+
+    private static final int SHORTEST_KEY = 16;
+
+    private VippyFile() {}
+
+    /**
+     * Fills the translation.
+     *
+     * @throws IllegalArgumentException when the text is no such configuration
+     */
+    static void translate(String text, Translation to) {
+        String where = "the file";
+        try {
+            JsonObject file = JsonParser.parseString(text).getAsJsonObject();
+            if (!file.has("vips") || !file.has("nodes")) {
+                throw new IllegalArgumentException("it lacks \"vips\" or \"nodes\"");
+            }
+            for (String key : file.keySet()) {
+                where = key;
+                translate(key, file, to);
+            }
+        } catch (JsonParseException | IllegalStateException | UnsupportedOperationException e) {
+            throw new IllegalArgumentException(
+                    where
+                            + " is not as vippy documents it: "
+                            + String.valueOf(Throwables.getRootCause(e).getMessage())
+                                    .lines()
+                                    .findFirst()
+                                    .orElse(""),
+                    e);
+        }
+    }
+
+    private static void translate(String key, JsonObject file, Translation to) {
+        JsonElement value = file.get(key);
+        switch (key) {
+            case "secret" -> {
+                if (value.getAsString().length() >= SHORTEST_KEY) {
+                    to.put("key", value);
+                } else {
+                    to.note(key, "it is too short, so the file has a new \"key\"");
+                }
+            }
+            case "version" -> to.put(key, value.getAsLong());
+            case "mature" -> to.put(key, Translation.millis(value.getAsString()));
+            case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));
+            case "stale" -> {
+                long stale = Translation.millis(value.getAsString());
+                to.put("ping_timeout", stale);
+                to.put("guard", Math.max(375, stale / 25));
+            }
+            case "nodes" ->
+                    items(value)
+                            .forEach(it -> to.servers().put(it.getAsString(), it.getAsString()));
+            case "vips" ->
+                    to.system("ip")
+                            .put("data", items(value).stream().map(it -> group(it, file)).toList());
+            case "notify" -> {} // Each address has its part of it.
+            default ->
+                    to.note(
+                            key,
+                            INSTEAD.getOrDefault(
+                                    key, "vippy does not document this key; it is left out"));
+        }
+    }
+
+    /** A comma after the last item reads as null. */
+    private static List<JsonElement> items(JsonElement list) {
+        return list.getAsJsonArray().asList().stream().filter(it -> !it.isJsonNull()).toList();
+    }
+
+    private static Map<String, Object> group(JsonElement vips, JsonObject file) {
+        Map<String, Object> group = new LinkedHashMap<>();
+        List<Object> data = new ArrayList<>();
+        for (JsonElement item : items(vips)) {
+            if (item.isJsonPrimitive()) {
+                group.put("prefer", item);
+            } else {
+                String device = field(item, "interface");
+                data.add(
+                        ImmutableMap.of(
+                                "id",
+                                field(item, "ip"),
+                                "config",
+                                ImmutableMap.of(
+                                        "interface",
+                                        device,
+                                        "announce",
+                                        Map.of("to", notified(file, device)))));
+            }
+        }
+        group.put("group", data);
+        return group;
+    }
+
+    private static List<String> notified(JsonObject file, String device) {
+        return file.has("notify")
+                ? items(file.get("notify")).stream()
+                        .filter(it -> it.isJsonPrimitive() || field(it, "interface").equals(device))
+                        .map(it -> it.isJsonPrimitive() ? it.getAsString() : field(it, "ip"))
+                        .toList()
+                : List.of();
+    }
+
+    private static String field(JsonElement object, String key) {
+        if (!object.getAsJsonObject().has(key)) {
+            throw new IllegalArgumentException(object + " lacks \"" + key + "\"");
+        }
+        return object.getAsJsonObject().get(key).getAsString();
+    }
+}

@@ -1,0 +1,109 @@
+package flip.agent.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.agent.cli.Commands;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ImportCommandTest {
+    private static final String ROUTER =
+            """
+        global_defs { smtp_server 192.0.2.9 }
+        vrrp_script proxy {
+            script "killall -0 haproxy"  # A comment.
+            weight -4
+        }
+        vrrp_instance web
+        {
+            interface eth0
+            nopreempt
+            brand_new 1
+            unicast_src_ip 192.0.2.1
+            unicast_peer { 192.0.2.2 }
+            track_script { proxy }
+            virtual_ipaddress { 192.0.2.50/24 dev eth1 label eth1:web brd + }
+            virtual_routes { 198.51.100.0/24 via 192.0.2.254 dev eth1 }
+        }
+        """;
+
+    @TempDir private Path folder;
+
+    private Path result() {
+        return folder.resolve("flip.json");
+    }
+
+    private String said(String program, String text, String... more) throws IOException {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "import",
+                                program,
+                                Files.writeString(folder.resolve("old"), text).toString(),
+                                "-o",
+                                result().toString()));
+        words.addAll(List.of(more));
+        StringWriter said = new StringWriter();
+        Commands.run(
+                words.toArray(String[]::new),
+                (config, id) -> 0,
+                new PrintWriter(said),
+                new PrintWriter(said));
+        return said.toString();
+    }
+
+    @Test
+    void twoRoutersGetNoFileUnlessThatIsAskedFor() throws IOException {
+        assertThat(said("keepalived", ROUTER)).contains("Which host can be the arbiter?");
+        assertThat(result()).doesNotExist();
+
+        assertThat(said("keepalived", ROUTER, "--unsafe")).contains("is written");
+        assertThat(said("keepalived", ROUTER, "--unsafe")).contains("is there already");
+    }
+
+    @Test
+    void eachLineIsCarriedOverOrNamed() throws IOException {
+        String said = said("keepalived", ROUTER, "--arbiter", "c=192.0.2.3");
+
+        assertThat(said)
+                .contains(
+                        "smtp_server (line 1): send mail",
+                        "brand_new (line 10)",
+                        "\"brd +\" is left out");
+        assertThat(Files.readString(result()).replace("\"", ""))
+                .contains(
+                        "process: haproxy",
+                        "then: avoid",
+                        "failback: manual",
+                        "prefer: router2",
+                        "interface: eth1",
+                        "label: eth1:web",
+                        "routes: 198.51.100.0/24 via 192.0.2.254\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        keepalived | vrrp_instance a {         | (line 1) lacks its }
+        keepalived | }                         | line 1 has a } too many
+        keepalived | virtual_server ::1 80 {}  | it has no vrrp_instance
+        keepalived | vrrp_instance a {}        | does not name the routers
+        vippy      | [1                        | the file is not as vippy documents it
+        vippy      | {nodes: 1, vips: []}      | nodes is not as vippy documents it
+        vippy      | {nodes: [], vips: [[{}]]} | lacks "interface"
+        """)
+    void aBrokenFileIsRefused(String program, String text, String words) throws IOException {
+        assertThat(said(program, text, "--unsafe")).contains(words, "no file is written");
+    }
+}

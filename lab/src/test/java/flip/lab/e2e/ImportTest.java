@@ -1,0 +1,180 @@
+package flip.lab.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Maps;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters that run what {@code flip import} wrote. */
+@NeedsNamespaces
+class ImportTest {
+    private static final String ALONE = "10.8.3.195";
+    private static final String PREFERRED = "10.8.99.147";
+    private static final List<String> PAIR = List.of("10.8.99.149", "10.8.3.196");
+    private static final List<String> HOSTS = List.of("node1", "node2", "arbiter");
+
+    @RegisterExtension private final Scene scene = new Scene();
+    @TempDir private Path folder;
+
+    private ClusterFile imported(String program, Path file, List<String> addresses)
+            throws IOException {
+        Path out = folder.resolve("flip.json");
+        Command.run(
+                Repository.launcher().toString(),
+                "import",
+                program,
+                file.toString(),
+                "node1=10.90.0.1",
+                "node2=10.90.0.2",
+                "--arbiter",
+                "arbiter=10.90.0.3",
+                "-o",
+                out.toString());
+        ClusterFile written = ClusterFile.of(Files.readString(out));
+        return scene.cluster(HOSTS, addresses, hosts -> written);
+    }
+
+    @Test
+    void theDocumentedVippyFileDoesWhatVippyDocuments() throws IOException {
+        imported(
+                "vippy",
+                Repository.root().resolve("lab/src/test/resources/vippy-documented.json"),
+                List.of(ALONE, PREFERRED, PAIR.get(0), PAIR.get(1)));
+        HOSTS.forEach(
+                it ->
+                        scene.host(it)
+                                .namespace()
+                                .ip(
+                                        "link",
+                                        "property",
+                                        "add",
+                                        "dev",
+                                        "eth0",
+                                        "altname",
+                                        "e1000g0"));
+        Host listed = neighbour("listed", 201, "10.8.3.5");
+        Host known = neighbour("known", 202, "10.8.3.100");
+        Host stranger = neighbour("stranger", 203, "10.8.3.101");
+        scene.host("node2")
+                .namespace()
+                .ip(
+                        "neighbour",
+                        "add",
+                        "10.8.3.100",
+                        "lladdr",
+                        Stranger.hardware(known),
+                        "dev",
+                        "eth0");
+        scene.agents().startAll();
+        Map<String, String> home =
+                Map.of(
+                        ALONE,
+                        "node1",
+                        PREFERRED,
+                        "node2",
+                        PAIR.get(0),
+                        "node2",
+                        PAIR.get(1),
+                        "node2");
+        scene.awaitTable(home);
+        scene.awaitStatus("node1", status -> status.problems().isEmpty());
+        await().atMost(Scene.PATIENCE)
+                .until(() -> knows(known, ALONE, "node1") || knows(listed, ALONE, "node1"));
+
+        long crashed = System.nanoTime();
+        scene.crash("node2");
+        scene.awaitTable(Maps.transformValues(home, it -> "node1"));
+        assertThat(Duration.ofNanos(System.nanoTime() - crashed))
+                .as("stale, less one interval")
+                .isGreaterThan(Duration.ofMillis(4500));
+        await().atMost(Scene.PATIENCE)
+                .until(
+                        () ->
+                                knows(listed, PAIR.get(1), "node1")
+                                        && knows(known, PAIR.get(1), "node1"));
+        assertThat(knows(stranger, PAIR.get(1), "node1")).isFalse();
+
+        scene.bootAndStart("node2");
+        scene.awaitTable(home);
+        assertThat(Duration.ofNanos(System.nanoTime() - scene.agents().agent("node2").startedAt()))
+                .as("mature")
+                .isGreaterThan(Duration.ofSeconds(5));
+    }
+
+    /** A host that takes no notice of gratuitous ARP. */
+    private Host neighbour(String name, int number, String address) {
+        Host host = scene.lab().hosts().visitor(name, number);
+        host.namespace().ip("address", "add", address + "/16", "dev", "eth0");
+        host.namespace()
+                .run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/drop_gratuitous_arp");
+        return host;
+    }
+
+    private boolean knows(Host neighbour, String address, String owner) {
+        return neighbour
+                .namespace()
+                .ip("neighbour", "show", address)
+                .contains(Stranger.hardware(scene.host(owner)));
+    }
+
+    @Test
+    void aSyncGroupOfKeepalivedFollowsItsTrackedScriptAndInterface() throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("keepalived.conf"),
+                        """
+        vrrp_script well {
+            script "test ! -e %1$s/$FLIP_SERVER"
+        }
+        vrrp_sync_group both {
+            group { four six }
+            notify_master "echo promoted"
+            notify_backup "echo demoted"
+        }
+        vrrp_instance four {
+            state MASTER
+            interface eth0
+            track_script { well }
+            track_interface { eth1 }
+            virtual_ipaddress { 192.168.0.1/24 }
+        }
+        vrrp_instance six {
+            interface eth0
+            virtual_ipaddress { fd00:90::51/64 }
+        }
+        """
+                                .formatted(folder));
+        imported("keepalived", file, List.of(Scene.FIRST)).json().addProperty("mature", 0);
+        scene.segment().secondNetwork(scene.lab().hosts().servers());
+        scene.agents().startAll();
+        awaitBothOn("node1");
+
+        Path ill = Files.createFile(folder.resolve("node1"));
+        awaitBothOn("node2");
+        Files.delete(ill);
+        awaitBothOn("node1");
+        scene.host("node1").namespace().ip("link", "set", "eth1", "down");
+        awaitBothOn("node2");
+
+        assertThat(scene.ask("node2", "events"))
+                .containsSubsequence(
+                        "says: demoted",
+                        "says: promoted",
+                        "says: demoted",
+                        "interface eth1: it has no carrier");
+    }
+
+    private void awaitBothOn(String host) {
+        scene.awaitTable(Map.of(Scene.FIRST, host));
+        scene.awaitStatus(host, status -> status.here("both", "fd00:90::51/64").equals("alive"));
+    }
+}
