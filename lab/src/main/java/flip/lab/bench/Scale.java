@@ -98,7 +98,7 @@ public final class Scale {
         return failed ? 1 : 0;
     }
 
-    private static void write(String part, String about, String table) {
+    static void write(String part, String about, String table) {
         String text =
                 "%s\n\nMeasured %s on %d cores.\n\n%s"
                         .formatted(

@@ -25,6 +25,8 @@ public final class Keepalived implements Contender {
     private final Laboratory lab;
     private final String advertInterval;
     private final Path folder;
+    private String scripts = "";
+    private String tracked = "";
     private final Map<String, Daemon> running = new TreeMap<>();
 
     /**
@@ -44,6 +46,26 @@ public final class Keepalived implements Contender {
         return Files.isExecutable(Path.of("/usr/sbin/keepalived"))
                 ? Optional.empty()
                 : Optional.of("apt-get install keepalived");
+    }
+
+    /**
+     * Has both hosts track nginx, the gateway and the interface of the addresses. VRRP then runs on
+     * eth1.
+     */
+    public Keepalived tracking(int fall) {
+        String script =
+                "vrrp_script %s {\n script \"%s\"\n interval 1\n fall "
+                        + fall
+                        + "\n rise 2\n user root\n}\n";
+        scripts =
+                script.formatted(
+                                "web",
+                                "/usr/bin/curl -sf --noproxy 127.0.0.1 -o /dev/null http://127.0.0.1/")
+                        + script.formatted(
+                                "gateway",
+                                "/usr/bin/ping -q -c 1 -W 0.2 " + lab.hosts().client().ip());
+        tracked = "track_script {\n web\n gateway\n}\ntrack_interface {\n eth0\n}";
+        return this;
     }
 
     public static String name(String advertInterval) {
@@ -106,6 +128,7 @@ public final class Keepalived implements Contender {
         }
         """
                         .formatted(host)
+                + scripts
                 + instance("first", 51, isOwner, ADDRESS)
                 + instance("second", 52, !isOwner, OTHER_ADDRESS);
     }
@@ -119,18 +142,20 @@ public final class Keepalived implements Contender {
           priority %d
           advert_int %s
           virtual_ipaddress {
-            %s/32
-          }
+            %s/32 dev eth0
+            }
+            %s
         }
         """
                 .formatted(
                         name,
                         preferred ? "MASTER" : "BACKUP",
-                        Host.INTERFACE,
+                        tracked.isEmpty() ? Host.INTERFACE : "eth1",
                         router,
                         preferred ? 150 : 100,
                         advertInterval,
-                        address);
+                        address,
+                        tracked);
     }
 
     @Override

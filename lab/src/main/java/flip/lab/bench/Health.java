@@ -1,0 +1,112 @@
+package flip.lab.bench;
+
+import flip.lab.e2e.Agents;
+import flip.lab.e2e.Hosts;
+import flip.lab.e2e.Laboratory;
+import flip.lab.e2e.WebServers;
+import flip.lab.e2e.WebServers.Trouble;
+import flip.lab.measure.Contender;
+import flip.lab.measure.Keepalived;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/**
+ * Command {@code bin/bench health}: how long a client waits when a service fails on a host that
+ * lives on.
+ */
+public final class Health {
+    static final String ABOUT =
+            """
+        `bin/bench health` puts nginx behind the address. The servers talk over a second network. Both programs check nginx and the
+        gateway every second, with `fall` 2. nginx has 1 s to answer, and the gateway 200 ms. keepalived has `track_script` with
+        curl and ping, and `track_interface`.
+
+        Each fault is the first of a cluster that has stood for 4 s, and comes at a random moment. The time runs from the fault
+        until a client with a warm neighbour cache has an answer from the other nginx.""";
+
+    private static final String USAGE =
+            """
+        bin/bench health [RUNS]
+          measures five faults of a service, 5 times each, beside keepalived, and writes them to docs/benchmarks.md
+          needs root, and Debian's keepalived, nginx, curl and iputils-ping
+        exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
+        """;
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration STANDS = Duration.ofSeconds(4);
+
+    private Health() {}
+
+    public static void main(String[] words) {
+        boolean equipped =
+                Hosts.whyNot().isEmpty()
+                        && Stream.of("sbin/keepalived", "sbin/nginx", "bin/curl", "bin/ping")
+                                .allMatch(it -> Files.isExecutable(Path.of("/usr", it)));
+        if (!equipped || !String.join(" ", words).matches("([1-9]\\d?)?")) {
+            System.err.print(USAGE);
+            System.exit(List.of(words).contains("--help") ? 0 : 2);
+        }
+        StringBuilder table =
+                new StringBuilder(
+                        """
+        | fault | contender | n | best | median | worst | unit | flip / keepalived | of the worst |
+        | --- | --- | --: | --: | --: | --: | --- | --: | --: |
+        """);
+        for (Trouble trouble : Trouble.values()) {
+            table.append(rows(trouble, words.length == 0 ? 5 : Integer.parseInt(words[0])));
+        }
+        Scale.write("health", ABOUT, table.toString());
+        System.exit(0);
+    }
+
+    private static String rows(Trouble trouble, int runs) {
+        Figures flip = measure(trouble, true);
+        Figures peer = measure(trouble, false);
+        for (int run = 1; run < runs; run++) {
+            flip = flip.and(measure(trouble, true));
+            peer = peer.and(measure(trouble, false));
+        }
+        return flip.row(ratio(flip.median(), peer.median()), ratio(flip.highest(), peer.highest()))
+                + "\n"
+                + peer.row("", "")
+                + "\n";
+    }
+
+    private static String ratio(double ours, double theirs) {
+        return String.format(Locale.ROOT, "%.2f", ours / theirs);
+    }
+
+    private static Figures measure(Trouble trouble, boolean isFlip) {
+        try (Laboratory lab =
+                        Laboratory.open(
+                                List.of("flip", "flip1", "flip2"),
+                                List.of(WebServers.ADDRESS),
+                                INTERVAL);
+                Agents agents = Agents.of(lab, WebServers.file(lab.hosts(), INTERVAL));
+                Keepalived peer = new Keepalived(lab, "1").tracking(WebServers.FALL)) {
+            WebServers web = new WebServers(lab);
+            if (isFlip) {
+                agents.startAll();
+            } else {
+                peer.hosts().forEach(peer::start);
+            }
+            web.awaitAnswer(Contender.OWNER);
+            Arena.letPass(
+                    STANDS.plusNanos(ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
+            long before = web.awaitAnswer(Contender.OWNER);
+            web.cause(trouble, Contender.OWNER);
+            Figures figures =
+                    Figures.millis(
+                            trouble.toString(),
+                            isFlip ? "flip" : peer.name(),
+                            web.awaitAnswer(Contender.SUCCESSOR) - before);
+            System.err.println(figures.contender() + ": " + figures);
+            return figures;
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package flip.lab.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.Lists;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A job under {@code run}, which writes to a file that checks its fencing token. */
+@NeedsNamespaces
+class JobTest {
+    /** Writes "VERDICT TOKEN SERVER PID ALONE". Nothing but KILL ends it. */
+    private static final String WRITER =
+            """
+        #!/usr/bin/perl
+        use Fcntl ':flock';
+        $SIG{TERM} = 'IGNORE';
+        open my $only, '>', "$0.only";
+        my $alone = flock($only, LOCK_EX | LOCK_NB) ? 'alone' : 'second';
+        while (1) {
+            open my $file, '+>>', "$0.out";
+            flock $file, LOCK_EX;
+            seek $file, 0, 0;
+            my ($last) = reverse map { /^accepted (\\d+)/ } <$file>;
+            my $verdict = $ENV{FLIP_EPOCH} >= $last ? 'accepted' : 'refused';
+            print $file "$verdict $ENV{FLIP_EPOCH} $ENV{FLIP_SERVER} $$ $alone\\n";
+            close $file;
+            select undef, undef, undef, 0.005;
+        }
+        """;
+
+    @RegisterExtension private final Scene scene = new Scene();
+
+    private record Write(boolean accepted, long token, String server, int pid, boolean alone) {}
+
+    private ClusterFile job(String script) {
+        ClusterFile file = scene.documented(Timings.DOCUMENTED);
+        List.of("alive", "down", "data", "config").forEach(file.system("ip")::remove);
+        return file.with(
+                "ip",
+                "{'timeout': 300, 'run': '%s'}"
+                        .formatted(scene.script("job", script, "rwxr-xr-x")));
+    }
+
+    private Path out() {
+        return scene.agents().folder().resolve("job.out");
+    }
+
+    private List<Write> writes() throws IOException {
+        return Files.readAllLines(out()).stream()
+                .map(line -> line.split(" ", -1))
+                .filter(it -> it.length == 5)
+                .map(
+                        it ->
+                                new Write(
+                                        it[0].equals("accepted"),
+                                        Long.parseLong(it[1]),
+                                        it[2],
+                                        Integer.parseInt(it[3]),
+                                        it[4].equals("alone")))
+                .toList();
+    }
+
+    /** Waits for a hundred writes of a new process on that server, and returns its number. */
+    private int awaitWriter(String server, int former) throws IOException {
+        await().atMost(Scene.PATIENCE)
+                .until(
+                        () ->
+                                Lists.reverse(writes()).stream()
+                                                .takeWhile(
+                                                        it ->
+                                                                it.accepted()
+                                                                        && it.server()
+                                                                                .equals(server)
+                                                                        && it.pid() != former)
+                                                .count()
+                                        >= 100);
+        return Lists.reverse(writes()).get(0).pid();
+    }
+
+    private void failsOverAndBack(Runnable fault, Runnable repair) throws IOException {
+        fault.run();
+        awaitWriter("flip", 0);
+        repair.run();
+        awaitWriter("flip1", 0);
+    }
+
+    @Test
+    void aJobRunsOnceWhateverFailsAndItsTokenOnlyGrows() throws IOException {
+        job(WRITER);
+        Files.createFile(out());
+        scene.agents().startAll();
+        Host owner = scene.host("flip1");
+
+        int first = awaitWriter("flip1", 0);
+        Netns.signal(first, Netns.KILL);
+        ProcessHandle driver =
+                ProcessHandle.of(awaitWriter("flip1", first))
+                        .flatMap(ProcessHandle::parent)
+                        .flatMap(ProcessHandle::parent)
+                        .orElseThrow();
+        failsOverAndBack(
+                () -> {
+                    driver.destroyForcibly();
+                    scene.agents().agent("flip1").kill();
+                },
+                () -> scene.agents().start("flip1"));
+        failsOverAndBack(
+                () -> scene.agents().agent("flip1").signal(Daemon.STOP),
+                () -> scene.agents().agent("flip1").signal(Daemon.CONTINUE));
+        failsOverAndBack(() -> scene.crash("flip1"), () -> scene.bootAndStart("flip1"));
+        failsOverAndBack(
+                () -> scene.segment().pullCable(owner), () -> scene.segment().plugCable(owner));
+        assertThat(writes())
+                .as("without a pause of the host")
+                .allMatch(it -> it.alone() && it.accepted());
+        pauseAndWakeTheJobFirst(owner);
+
+        List<Write> accepted = writes().stream().filter(Write::accepted).toList();
+        assertThat(accepted).hasSizeGreaterThan(1000).extracting(Write::token).isSorted();
+        assertThat(
+                        accepted.stream()
+                                .collect(
+                                        Collectors.groupingBy(
+                                                Write::token,
+                                                Collectors.mapping(
+                                                        Write::server, Collectors.toSet())))
+                                .values())
+                .as("the servers of each token")
+                .allMatch(it -> it.size() == 1);
+    }
+
+    private void pauseAndWakeTheJobFirst(Host owner) throws IOException {
+        int job = awaitWriter("flip1", 0);
+        List<Integer> all = owner.namespace().processes();
+        // Under the lock: a job that was paused with it would block its successor.
+        Command.run("flock", out().toString(), "-c", "kill -STOP " + Joiner.on(' ').join(all));
+        awaitWriter("flip", 0);
+        Netns.signal(job, Daemon.CONTINUE);
+        await().atMost(Scene.PATIENCE)
+                .until(() -> writes().stream().anyMatch(it -> !it.accepted()));
+        all.forEach(it -> Netns.signal(it, Daemon.CONTINUE));
+        awaitWriter("flip1", job);
+    }
+
+    @Test
+    void aJobThatKeepsEndingGoesElsewhereOnceAndLeavesNoChild() {
+        job("#!/bin/sh\n[ $FLIP_SERVER = flip ] && exec sleep 600\nsetsid env -i sleep 600 &\necho no database; exit 3\n")
+                .with("ip", "{'retries': 2, 'retry_delay': 200}");
+
+        scene.agents().startAll();
+
+        scene.awaitProblem("flip2", "is not given to flip1");
+        scene.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
+        assertThat(scene.ask("flip1", "events"))
+                .containsSubsequence(
+                        "exit code 3, and last said: no database; it is started again",
+                        "it is started again",
+                        "another server is asked")
+                .containsOnlyOnce("before to flip1");
+        assertThat(scene.host("flip1").namespace().processes())
+                .noneMatch(
+                        pid ->
+                                ProcessHandle.of(pid)
+                                        .flatMap(it -> it.info().command())
+                                        .orElse("")
+                                        .endsWith("sleep"));
+    }
+
+    @Test
+    void aJobWhoseProgramIsMissingGoesElsewhere() {
+        ClusterFile file =
+                job("#!/bin/sh\nexec sleep 600\n")
+                        .with("ip", "{'run': 'job', 'retries': 1, 'retry_delay': 100}");
+        ClusterFile withScript = file.copy();
+        withScript.json().addProperty("scripts_dir", scene.agents().folder().toString());
+
+        scene.agents().start("flip", "flip", withScript);
+        List.of("flip1", "flip2").forEach(scene.agents()::start);
+
+        scene.awaitProblem("flip1", "there is no script \"job\"");
+        scene.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
+    }
+}
