@@ -95,7 +95,8 @@ final class ConfigReload implements Runnable {
         }
         if (readResult instanceof ReadResult.Accepted accepted
                 && isHostReady(accepted.settings())
-                && isEachProgramOffered(accepted.settings())) {
+                && isEachProgramOffered(accepted.settings())
+                && isEachProgramThere(accepted.settings())) {
             List<String> restart = RestartKeys.changed(settings, accepted.settings());
             if (!restart.isEmpty()) {
                 log.warn("{}: needs a restart: {}", config, String.join(", ", restart));
@@ -133,6 +134,23 @@ final class ConfigReload implements Runnable {
                             + ", and is refused: first list it in \"programs\" on every server, and restart the agents");
         }
         return others.isEmpty();
+    }
+
+    /** Refuses a file that would end a job, or make servers unfit, for a mistyped name. */
+    private boolean isEachProgramThere(Settings next) {
+        Set<String> missing =
+                Sets.difference(missingPrograms(next), missingPrograms(read.orElse(settings)));
+        if (!missing.isEmpty()) {
+            refuse(config + " is refused, and nothing changes: " + String.join("; ", missing));
+        }
+        return missing.isEmpty();
+    }
+
+    private ImmutableSet<String> missingPrograms(Settings of) {
+        return of.catalog().systems().values().stream()
+                .filter(spec -> spec.servers().contains(of.self()))
+                .flatMap(spec -> OfferedPrograms.missing(spec, settings.scriptsDirs()).stream())
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     /** An operator must not believe that a reload has revoked a key or a program. */

@@ -57,17 +57,18 @@ final class ValidateCommand implements Callable<Integer> {
             err.flush();
         }
         if (readResult instanceof ReadResult.Accepted accepted) {
-            if (!accepted.settings().unsafe().isEmpty()) {
-                err.println(file + " is unsafe: no new cluster forms with it");
-                err.flush();
-                return ExitCode.FAILED;
-            }
             List<Problem> missing = missing(accepted.settings());
             if (!missing.isEmpty()) {
                 missing.forEach(problem -> err.println(problem.report()));
                 err.flush();
                 return ExitCode.FAILED;
             }
+            if (!accepted.settings().unsafe().isEmpty()) {
+                err.println(file + " is unsafe: no new cluster forms with it");
+                err.flush();
+                return ExitCode.FAILED;
+            }
+
             out.println(file + " can be used");
             Guarantees.of(accepted.settings().catalog()).sentences().forEach(out::println);
             out.flush();

@@ -12,9 +12,11 @@ import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.Program;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -115,6 +117,18 @@ public record OfferedPrograms(ScriptsDirs dirs, ImmutableSortedSet<String> paths
                                         + path
                                         + ", which is not listed in \"programs\" on this host")
                 .toList();
+    }
+
+    /** Tells why programs of the checks, job and hooks of a system cannot be started here. */
+    public static List<String> missing(SystemSpec spec, ScriptsDirs dirs) {
+        ScriptFolders folders = new ScriptFolders(dirs.folders(), dirs::trusts);
+        List<String> reasons = new ArrayList<>();
+        for (Program program : spec.supervision().programs()) {
+            if (folders.find(program.name()) instanceof ScriptFolders.Found.Nothing nothing) {
+                reasons.add(nothing.reason());
+            }
+        }
+        return reasons;
     }
 
     /** The search that finds these programs, and no others. */

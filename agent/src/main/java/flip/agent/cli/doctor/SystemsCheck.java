@@ -3,6 +3,7 @@ package flip.agent.cli.doctor;
 import flip.agent.admin.StatusReport;
 import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
 import flip.agent.config.ToolReader;
 import flip.agent.config.WatchedAddresses;
@@ -35,6 +36,7 @@ final class SystemsCheck {
     private final List<SystemSpec> systems;
     private final ScriptFolders folders;
     private final List<String> unlisted;
+    private final ScriptsDirs dirs;
     private final Optional<StatusReport> agent;
 
     SystemsCheck(List<SystemSpec> systems, Settings settings, Optional<StatusReport> agent) {
@@ -48,6 +50,7 @@ final class SystemsCheck {
         this.folders = programs.folders();
         this.unlisted = programs.leftOver(settings.catalog());
         this.agent = agent;
+        this.dirs = settings.scriptsDirs();
     }
 
     List<Finding> findings() {
@@ -56,6 +59,8 @@ final class SystemsCheck {
         for (SystemSpec spec : systems) {
             tools.add(spec.tool().name(Verb.ALIVE));
             tools.add(spec.tool().name(Verb.DOWN));
+            OfferedPrograms.missing(spec, dirs)
+                    .forEach(why -> findings.add(Finding.fail("system " + spec.name(), why, "")));
         }
         tools.stream()
                 .filter(name -> !name.startsWith(Tool.PLUGIN))
@@ -100,7 +105,8 @@ final class SystemsCheck {
         }
         DriverReport state = report.get();
         if (state.state().equals(DriverReport.READY)) {
-            return Finding.ok(check, found + " (" + state.words() + ")");
+            return Finding.ok(
+                    check, state.words().isEmpty() ? found : found + " (" + state.words() + ")");
         }
         return Finding.fail(
                 check,
