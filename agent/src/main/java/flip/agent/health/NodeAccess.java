@@ -79,7 +79,7 @@ public record NodeAccess(
                         Joiner.on(' ').join(plan.owners(new DatumName(system, datum.id()))),
                         "FLIP_PREVIOUS_OWNER",
                         Joiner.on(' ').join(previous));
-        if (event.equals("health") || event.equals("check")) {
+        if (ProgramRunner.isCheck(event)) {
             return programs.run(program, datum, variables, limit, line -> {});
         }
         CompletableFuture<RunOutcome> run =

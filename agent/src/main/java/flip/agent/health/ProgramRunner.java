@@ -16,14 +16,17 @@ import flip.systems.catalog.Program;
 import flip.systems.catalog.SystemSpec;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -34,6 +37,10 @@ import java.util.function.Consumer;
  * whoever has the key could make any program do anything.
  */
 public final class ProgramRunner implements AutoCloseable {
+    /** Checks whose children are killed together. A search for each would cost too much. */
+    private static final int SWEPT_TOGETHER = 10;
+
+    private final BlockingQueue<Long> endedChecks = new LinkedBlockingQueue<>();
     private final ScriptFolders offered;
     private final ScriptFolders all;
     private final ServerId self;
@@ -157,7 +164,24 @@ public final class ProgramRunner implements AutoCloseable {
                 result.handle(
                         (outcome, fault) ->
                                 result.isCancelled() && runner().cancel(run.id(), Duration.ZERO));
+        if (isCheck(run.environment().getOrDefault("FLIP_EVENT", ""))) {
+            unused = started.thenRunAsync(() -> checkEnded(run.id()), Threads.POOL);
+        }
         return started;
+    }
+
+    static boolean isCheck(String event) {
+        return event.equals("health") || event.equals("check");
+    }
+
+    /** A check that leaves a child each time would use up the processes of the host. */
+    private void checkEnded(long run) {
+        endedChecks.add(run);
+        if (endedChecks.size() >= SWEPT_TOGETHER) {
+            List<Long> ended = new ArrayList<>();
+            endedChecks.drainTo(ended);
+            runner().killChildren(ended);
+        }
     }
 
     private synchronized ScriptRunner runner() {

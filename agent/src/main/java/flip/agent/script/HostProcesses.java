@@ -64,6 +64,14 @@ final class HostProcesses {
         return lookAfter(before).marked().getOrDefault(mark, List.of());
     }
 
+    /** The same for several marks, in one search. */
+    List<ProcessHandle> marked(List<String> marks) {
+        Look look = lookAfter(begun);
+        return marks.stream()
+                .flatMap(it -> look.marked().getOrDefault(it, List.of()).stream())
+                .toList();
+    }
+
     private synchronized Look lookAfter(long before) {
         if (latest.number() <= before) {
             long number = begun + 1;

@@ -189,6 +189,13 @@ public final class ScriptRunner implements AutoCloseable {
         return run(nothing, line -> {}).join();
     }
 
+    /** Kills what these runs have left in the background. */
+    public void killChildren(List<Long> runs) {
+        processes
+                .marked(runs.stream().map(id -> marks + "-" + id).toList())
+                .forEach(ProcessHandle::destroyForcibly);
+    }
+
     /** Ends all runs, starts no more, and frees threads and pipes. */
     @Override
     public void close() {

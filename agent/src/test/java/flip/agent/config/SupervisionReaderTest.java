@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
@@ -9,12 +10,15 @@ import flip.agent.health.ProgramRunner;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptFolders;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,5 +114,37 @@ class SupervisionReaderTest {
                         "health[0].command",
                         "no interface nosuch0",
                         "put its jar into plugins_dir");
+    }
+
+    @Test
+    void theChildrenOfChecksDoNotPileUp(@TempDir Path folder) {
+        Settings own =
+                Fixtures.accepted(
+                        file("'check': ['/bin/sh', '-c', 'sleep 60 & echo $!']")
+                                .replace("{\"key", "{\"data_dir\": \"" + folder + "\", \"key"),
+                        new LocalIdSource.Anyone());
+        SystemSpec spec = own.catalog().systems().values().asList().get(0);
+        List<String> children = new ArrayList<>();
+
+        try (ProgramRunner runner = new ProgramRunner(new ScriptFolders(List.of()), own, folder)) {
+            for (int tries = 0; tries < 10; tries++) {
+                runner.run(
+                                spec.supervision().check(),
+                                spec.groups().get(0).data().get(0),
+                                Map.of("FLIP_EVENT", "check"),
+                                spec.timeout(),
+                                children::add)
+                        .join();
+            }
+
+            assertThat(children).hasSize(10);
+            await().until(
+                            () ->
+                                    children.stream()
+                                            .noneMatch(
+                                                    pid ->
+                                                            Files.exists(
+                                                                    Path.of("/proc", pid, "exe"))));
+        }
     }
 }
