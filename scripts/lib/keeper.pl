@@ -18,18 +18,22 @@ $0 = 'flip-keeper';
 $SIG{CHLD} = sub { }; # Only ends the wait.
 syscall $_, SET_CHILD_SUBREAPER, 1, 0, 0, 0 for $PRCTL{(POSIX::uname)[4]} // ();
 pipe my $leashed, my $leash or die "pipe: $!\n";
+# A TERM must wait until the job no longer ignores it, as this process does.
+my $term = POSIX::SigSet->new(POSIX::SIGTERM);
+POSIX::sigprocmask(POSIX::SIG_BLOCK, $term);
 my $job = fork // die "fork: $!\n";
 become_job() if !$job;
 
-my $ending;
+my ($ending, %asked);
 while ((my $ended = waitpid -1, POSIX::WNOHANG) >= 0) {
     syswrite STDOUT, "$?\n" if $ended == $job;
+    terminate() if $ended == $job && $ending; # It may have started a child at the last moment.
     next if $ended;
     my $input = "\1";
     next if select($input, undef, undef, $ending ? PAUSE : 1) < 1;
     $ending = 1;
     if (sysread STDIN, my $order, 100) {
-        kill TERM => descendants();
+        terminate();
     } else {
         kill KILL => -$job; # First, because the list takes time.
         kill KILL => descendants();
@@ -37,11 +41,14 @@ while ((my $ended = waitpid -1, POSIX::WNOHANG) >= 0) {
     }
 }
 
+sub terminate { kill TERM => grep { !$asked{$_}++ } descendants() }
+
 sub become_job {
     POSIX::setpgid(0, 0);
     # If the keeper is killed, its end of this pipe closes. The kernel then kills the whole group.
     fcntl $leashed, $_->[0], $_->[1] for [F_SETOWN, -$$], [F_SETSIG, POSIX::SIGKILL], [F_SETFL, O_ASYNC], [F_SETFD, 0];
     $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP PIPE);
+    POSIX::sigprocmask(POSIX::SIG_UNBLOCK, $term);
     open STDIN, '<', '/dev/null' or die "/dev/null: $!\n";
     POSIX::dup2(2, 1);
     $ENV{FLIP_JOB} = $mark;
