@@ -99,11 +99,8 @@ sub look {
 sub report_end {
     my ($self, $job) = @_;
     $job->forward;
-    if ($job->{restart} eq 'always' || ($job->{restart} eq 'on-failure' && $job->{status})) {
-        $self->{lines}->say('failed', $job->{name}, $job->how_it_ended);
-    } else {
-        warn "$job->{name}: " . $job->how_it_ended . "; it is not started again\n";
-    }
+    my $again = $job->{restart} eq 'always' || ($job->{restart} eq 'on-failure' && $job->{status});
+    $self->{lines}->say($again ? 'failed' : 'finished', $job->{name}, $job->how_it_ended);
 }
 
 sub forget {

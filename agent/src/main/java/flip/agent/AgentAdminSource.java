@@ -134,8 +134,12 @@ final class AgentAdminSource implements AdminSource {
                             status.systems().keySet().stream()
                                     .filter(
                                             it ->
-                                                    status.view().fitness(status.self(), it)
-                                                            == Fitness.WAITING)
+                                                    present.node().health().endPause(it)
+                                                            || status.view()
+                                                                            .fitness(
+                                                                                    status.self(),
+                                                                                    it)
+                                                                    == Fitness.WAITING)
                                     .toList();
                     systems.forEach(it -> present.tell(new Event.Failback(it)));
                     return systems;

@@ -268,7 +268,7 @@ final class HostLook implements AutoCloseable {
                                 new Event.Checked(
                                         system,
                                         Fitness.RISING,
-                                        "what was missing has just come back"));
+                                        "its interface or driver has just come back"));
                     }
                 });
         missing.forEach(

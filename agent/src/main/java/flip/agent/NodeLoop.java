@@ -232,7 +232,7 @@ final class NodeLoop implements World {
         driverAdapter.renew();
         watchAdapter.renew();
         moves.stepped();
-        hooks.stepped(node.leaseUntil().isAfter(clock.now()), node.dueFences());
+
         wake();
         return true;
     }
@@ -279,6 +279,9 @@ final class NodeLoop implements World {
                 // Last, because a log line takes longer than what it reports.
                 untold.forEach(notices::tell);
                 untold.clear();
+            }
+            if (!over) { // After the log, where a cause must come before its effect.
+                hooks.stepped(node.leaseUntil().isAfter(clock.now()), node.dueFences());
             }
         } catch (RuntimeException | Error e) {
             over = true;

@@ -7,6 +7,7 @@ import flip.agent.config.ConfigDifferences;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Remark;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.View;
@@ -19,6 +20,8 @@ import org.slf4j.LoggerFactory;
 final class NoticeLog {
     private static final ImmutableMap<Class<?>, String> LOGGERS =
             ImmutableMap.of(
+                    Notice.IncarnationStarted.class,
+                    "flip.incarnations",
                     Notice.Voted.class,
                     "flip.votes",
                     Notice.Chosen.class,
@@ -104,7 +107,7 @@ final class NoticeLog {
         Optional<Remark> remark = remark(change);
         if (remark.isPresent()) {
             return remark.get().server()
-                    + (change instanceof Change.Include ? " no longer says " : " says ")
+                    + (change instanceof Change.Include ? " is no longer " : " is ")
                     + remark.get().word()
                     + " for "
                     + remark.get().system();
@@ -140,9 +143,7 @@ final class NoticeLog {
             String vote = voted.change() + " " + voted.vote();
             boolean again = vote.equals(lastVote);
             lastVote = vote;
-            return again
-                    || remark(voted.change()).isPresent()
-                    || voted.vote() instanceof Vote.NotYet;
+            return again || isBookkeeping(voted.change()) || voted.vote() instanceof Vote.NotYet;
         }
         if (notice instanceof Notice.Installed installed) {
             boolean again =
@@ -152,9 +153,24 @@ final class NoticeLog {
             return again;
         }
         if (notice instanceof Notice.Chosen chosen) {
-            return chosen.changes().stream().anyMatch(it -> remark(it).isPresent())
-                    && chosen.view().serverStates().equals(lastView.serverStates());
+            return !chosen.changes().isEmpty()
+                    && chosen.changes().stream()
+                            .allMatch(it -> isBookkeeping(it) || remark(it).isPresent());
         }
         return notice instanceof Notice.Accepted;
+    }
+
+    /**
+     * Of all changes that go with a fitness, only "unfit" is worth a line. The others read like
+     * moves.
+     */
+    private static boolean isBookkeeping(Change change) {
+        if (change instanceof Change.Exclude exclude) {
+            return exclude.exclusion().group().equals(Exclusion.ALL)
+                    || remark(change).filter(it -> it.fitness() != Fitness.UNFIT).isPresent();
+        }
+        return change instanceof Change.Include include
+                && (include.exclusion().group().equals(Exclusion.ALL)
+                        || remark(change).isPresent());
     }
 }

@@ -46,7 +46,7 @@ final class AssignmentChanges {
                         placed.group().name());
             }
         }
-        List<Action> changes = fitnessChanges(before.view(), after.view());
+        List<Action> changes = fitnessChanges(before.view(), after);
         for (Move move : moves.keySet()) {
             for (String name : names(moves.get(move))) {
                 changes.add(
@@ -69,7 +69,8 @@ final class AssignmentChanges {
                 : List.of(groups.get(0) + " (and " + (groups.size() - 1) + " more)");
     }
 
-    private static List<Action> fitnessChanges(View before, View after) {
+    private static List<Action> fitnessChanges(View before, Plan plan) {
+        View after = plan.view();
         List<Action> changes = new ArrayList<>();
         for (Remark remark : before.remarks()) {
             if (remark.fitness() != Fitness.FIT
@@ -87,7 +88,8 @@ final class AssignmentChanges {
                 changes.add(
                         new Action.Tell(
                                 new Notice.FitnessAgreed(
-                                        remark.sentence(), remark.fitness() == Fitness.UNFIT)));
+                                        remark.sentence() + stays(remark, plan),
+                                        remark.fitness() == Fitness.UNFIT)));
             }
         }
         return changes;
@@ -143,5 +145,12 @@ final class AssignmentChanges {
                     Optional.of("excluded after a failure")
                             .filter(it -> view.isExcluded(server, system, placed.group().name()));
         };
+    }
+
+    private static String stays(Remark remark, Plan plan) {
+        return remark.fitness() == Fitness.UNFIT
+                        && plan.owners(remark.system()).contains(remark.server())
+                ? "; it keeps its data while no other server is known to be fit"
+                : "";
     }
 }

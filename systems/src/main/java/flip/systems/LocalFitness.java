@@ -1,6 +1,5 @@
 package flip.systems;
 
-import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
@@ -18,9 +17,9 @@ import java.util.Set;
 /**
  * Fitness of this server for one system, and whether it asks to be excluded for that.
  *
- * <p>A plan has no memory. The exclusions are that memory: a server that is not fit stays excluded
- * while it has no data, and does not ask while no better server is there. So data stay where they
- * are when all servers fail.
+ * <p>A plan has no memory. The exclusions are that memory. A server that is not fit stays excluded
+ * while it has no data. An owner does not ask while no better server is there. So data stay where
+ * they are when all servers fail.
  */
 final class LocalFitness {
     private final ServerId self;
@@ -82,7 +81,7 @@ final class LocalFitness {
         } else if (fitness.isDecided()) {
             decide(now, plan, spec, fitness, tieEndedAt);
         } else {
-            excluded |= !owners(plan).contains(self);
+            excluded |= !plan.owners(system).contains(self);
         }
         String why = fitness == Fitness.WAITING ? failbackWords(spec) : reason;
         Exclusion remark = new Remark(self, system, fitness.word(), why).entry();
@@ -93,7 +92,7 @@ final class LocalFitness {
 
     private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing) {
         boolean up = standing == Standing.UP;
-        if (failback.isZero() || (up && owners(plan).contains(self))) {
+        if (failback.isZero() || (up && plan.owners(system).contains(self))) {
             failback();
         } else if (up
                 ? checked != Fitness.FIT && checked != Fitness.FALLING
@@ -110,7 +109,7 @@ final class LocalFitness {
     private void decide(
             Moment now, Plan plan, SystemSpec spec, Fitness fitness, Moment tieEndedAt) {
         View view = plan.view();
-        Set<ServerId> owners = owners(plan);
+        Set<ServerId> owners = plan.owners(system);
         boolean owner = owners.contains(self);
         if (spec.servers().stream().anyMatch(other -> isSuccessor(other, view, spec, fitness))) {
             excluded = true;
@@ -133,13 +132,6 @@ final class LocalFitness {
                 && view.fitness(other, system).isBetterThan(own)
                 && spec.groups().stream()
                         .anyMatch(group -> Placement.isAble(spec, view, other, group));
-    }
-
-    private Set<ServerId> owners(Plan plan) {
-        return plan.groups().values().stream()
-                .filter(placed -> placed.spec().name().equals(system))
-                .flatMap(placed -> placed.owners().stream())
-                .collect(ImmutableSet.toImmutableSet());
     }
 
     private String failbackWords(SystemSpec spec) {

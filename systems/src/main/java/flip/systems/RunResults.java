@@ -5,6 +5,8 @@ import flip.membership.protocol.Moment;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Tool;
+import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import java.time.Duration;
 import java.util.List;
@@ -26,8 +28,11 @@ final class RunResults {
     private final List<Action> actions;
     private final Map<DatumName, Failures> failures = new TreeMap<>();
 
-    /** Failures of a datum after an {@code alive} that succeeded. */
-    private record Failures(int count, Moment forgivenAt) {}
+    /**
+     * Failures of a datum after an {@code alive} that succeeded, under one version of the
+     * configuration.
+     */
+    private record Failures(int count, long version, Moment forgivenAt) {}
 
     RunResults(
             DesiredState desiredState,
@@ -62,7 +67,7 @@ final class RunResults {
                 new Notice.ScriptRan(
                         run.system(),
                         run.datum(),
-                        run.verb().word(),
+                        word(run),
                         runOutcome.took(),
                         failed,
                         runOutcome.reason(),
@@ -115,12 +120,14 @@ final class RunResults {
             return;
         }
         SystemSpec spec = placed.get().spec();
-        failures.values().removeIf(it -> it.forgivenAt().isBefore(now));
-        int count = failures.getOrDefault(name, new Failures(0, now)).count() + 1;
+        long version = desiredState.view().configVersion().version();
+        failures.values().removeIf(it -> it.forgivenAt().isBefore(now) || it.version() != version);
+        int count = failures.getOrDefault(name, new Failures(0, version, now)).count() + 1;
         failures.put(
                 name,
                 new Failures(
                         count,
+                        version,
                         now.plus(FORGIVEN_AFTER)
                                 .plus(spec.supervision().checkInterval())
                                 .plus(spec.timeout())
@@ -143,5 +150,13 @@ final class RunResults {
 
     private void tell(Notice notice) {
         actions.add(new Action.Tell(notice));
+    }
+
+    /** Users of a job have configured neither alive nor down. */
+    private static String word(Run run) {
+        if (run.script().equals(Tool.JOBS)) {
+            return run.verb() == Verb.ALIVE ? "start" : "stop";
+        }
+        return run.verb().word();
     }
 }

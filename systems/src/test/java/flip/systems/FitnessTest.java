@@ -105,7 +105,8 @@ class FitnessTest {
         assertThat(all.house("c").runs).filteredOn(run -> run.verb() == Verb.ALIVE).hasSize(1);
         assertThat(all.house("b").notices)
                 .extracting(Notice::sentence)
-                .contains("c is unfit for ip: the reason")
+                .contains(
+                        "c is unfit for ip: the reason; it keeps its data while no other server is known to be fit")
                 .anyMatch(it -> it.endsWith("before to a, because a is unfit"));
     }
 

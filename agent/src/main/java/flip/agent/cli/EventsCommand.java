@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         name = "events",
         description = {
             "Shows what happened, in order: health, votes, moves and scripts.",
-            "The agent of this host is asked. It remembers some thousand events, also after a restart."
+            "The agent of this host is asked. It remembers some thousand events, also after a restart. While it does not run, read the file `events` in its data_dir."
         },
         exitCodeList = {"0:The events are shown.", "3:No agent answers."},
         footer = {"  flip events --since 1h", "  flip events --follow --json"})

@@ -92,6 +92,10 @@ public record Guarantees(ImmutableList<String> sentences) {
                                         + " hangs: until it is killed and `flip release` is run"
                                 : "until `flip release` is run there, or its agent is started"
                                         + " again");
+        if (spec.supervision().run().isPresent()) {
+            killed =
+                    "the owner's agent is killed or hangs: never. If its whole host is paused: for a moment when it wakes, so check FLIP_EPOCH";
+        }
         String cutOff = "the owner is cut off from the others: ";
         if (spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE) {
             boolean yields =

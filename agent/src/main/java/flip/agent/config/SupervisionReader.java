@@ -77,6 +77,13 @@ final class SupervisionReader {
                             + ProblemText.shown(value.get()),
                     "Write \"5 min\", for instance.");
         }
+        if (value.get() instanceof Json.Amount && word.matches("[1-9]\\d{0,2}")) {
+            fields.problems()
+                    .warning(
+                            value.get().position(),
+                            "this failback is in milliseconds",
+                            "Write \"" + word + " s\" for seconds.");
+        }
         return wait.orElse(Duration.ZERO);
     }
 
@@ -218,7 +225,7 @@ final class SupervisionReader {
         } else if (CharMatcher.anyOf("\"'|&;<>$`").matchesAnyOf(value.get().scalar().orElse(""))) {
             of.refuse(
                     key,
-                    "no shell reads " + key,
+                    "no shell reads " + key + ", so quotes and | & ; < > $ would mean nothing",
                     "Write a list of words, such as [\"/bin/sh\", \"-c\", \"...\"].");
         }
         return program;

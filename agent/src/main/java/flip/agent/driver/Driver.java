@@ -187,6 +187,14 @@ final class Driver implements ResidentProgram {
 
     @Override
     public boolean heard(DriverMessage message, long nowNanos) {
+        if (message instanceof DriverMessage.Finished job) {
+            log.info(
+                    "{}/{} is not started again: {}",
+                    job.system(),
+                    job.datum(),
+                    DriverMessage.shown(job.how()));
+            return true;
+        }
         if (message instanceof DriverMessage.Failed failed) {
             node.accept(
                     new Event.Failed(

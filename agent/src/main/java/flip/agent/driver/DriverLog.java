@@ -21,6 +21,11 @@ final class DriverLog {
         this.name = name;
     }
 
+    /** Logs the hello of a process. */
+    void greeted(long pid, String words) {
+        log.info("{}, process {}, is ready: {}", name, pid, words);
+    }
+
     /** Logs a line from standard error. */
     void complained(String line) {
         if (hasPlace()) {

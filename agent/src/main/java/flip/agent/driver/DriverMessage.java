@@ -52,6 +52,9 @@ sealed interface DriverMessage {
     /** Somebody else removed a datum from a driver. */
     record Lost(String system, String datum) implements DriverMessage {}
 
+    /** A job has ended for good. Its datum stays held. */
+    record Finished(String system, String datum, String how) implements DriverMessage {}
+
     /** A held datum does not work any more. */
     record Failed(String system, String datum, String reason) implements DriverMessage {}
 
@@ -116,6 +119,9 @@ sealed interface DriverMessage {
                             "failed (\\S+) (\\S+) (.+)",
                             line -> new Failed(name(line, 1), name(line, 2), line.group(3))),
                     Syntax.of("contacts (" + CONTACTS + ")", line -> new Contacts(line.group(1))),
+                    Syntax.of(
+                            "finished (\\S+) (\\S+) (.+)",
+                            line -> new Finished(name(line, 1), name(line, 2), line.group(3))),
                     Syntax.of("links|addresses", line -> new Links()),
                     Syntax.of(
                             "hello (\\d{1,9})(?: (.*))?",

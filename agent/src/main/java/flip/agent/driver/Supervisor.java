@@ -364,7 +364,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
             return;
         }
         words = DriverMessage.shown(said.words());
-        log.info("{}, process {}, is ready: {}", name, from.pid(), words);
+        output.greeted(from.pid(), words);
         phase = Phase.GREETED;
         changedNanos = Optional.of(now);
         program.greeted(said.words(), now);

@@ -57,7 +57,7 @@ public final class HealthChecks {
 
         // Otherwise another server may release data for one whose service does not run.
         Fitness unknown =
-                key.check().failure() == Fitness.UNFIT && !(begun && isOwner(key.system()))
+                key.check().failure() == Fitness.UNFIT && (!begun || of(key.system()).isUnfit())
                         ? Fitness.RISING
                         : Fitness.FALLING;
         of(key.system())
@@ -118,12 +118,17 @@ public final class HealthChecks {
     }
 
     private boolean isOwner(String system) {
-        return node.plan().ours().stream().anyMatch(placed -> placed.spec().name().equals(system));
+        return node.plan().owners(system).contains(node.self());
     }
 
     /** Reason of each check that does not pass. */
     public List<String> reasons() {
         return systems.values().stream().flatMap(SystemHealth::reasons).toList();
+    }
+
+    /** Ends the pause of a server that flapped. Returns whether there was one. */
+    public boolean endPause(String system) {
+        return of(system).endPause();
     }
 
     /** Ends all checks. */

@@ -102,4 +102,15 @@ final class SystemHealth {
     Stream<String> reasons() {
         return findings.values().stream().map(Event.Checked::reason);
     }
+
+    boolean isUnfit() {
+        return told.filter(it -> it.fitness() == Fitness.UNFIT).isPresent();
+    }
+
+    /** Ends the pause of a server that flapped. Returns whether there was one. */
+    boolean endPause() {
+        boolean paused = findings.containsKey(flapPause);
+        forget(flapPause);
+        return paused;
+    }
 }

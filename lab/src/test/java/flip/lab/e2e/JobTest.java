@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -187,5 +188,24 @@ class JobTest {
 
         scene.awaitProblem("flip1", "there is no script \"job\"");
         scene.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
+    }
+
+    @Test
+    void aFinishedJobIsToldAndAReloadWithAMissingProgramIsRefused() {
+        ClusterFile file = job("#!/bin/sh\n").with("ip", "{'restart': 'on-failure'}");
+        scene.agents().startAll();
+        assertThat(
+                        scene.agents()
+                                .agent("flip1")
+                                .awaitLine(
+                                        Pattern.compile(
+                                                "is not started again: the job ended with exit code 0"),
+                                        Scene.PATIENCE))
+                .isTrue();
+
+        file.with("ip", "{'run': '/nosuch x'}").json().addProperty("version", 2);
+        scene.agents().reload("flip1", file);
+
+        scene.awaitProblem("flip1", "nothing changes: there is no script /nosuch");
     }
 }

@@ -123,6 +123,14 @@ public final class Plan {
         return find(name).map(PlacedGroup::owners).orElse(ImmutableList.of());
     }
 
+    /** Servers that should hold any datum of a system. */
+    public ImmutableSet<ServerId> owners(String system) {
+        return groups.values().stream()
+                .filter(placed -> placed.spec().name().equals(system))
+                .flatMap(placed -> placed.owners().stream())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
     /** Finds the group of a datum. */
     public Optional<PlacedGroup> find(DatumName name) {
         return byDatum.get(name.datum()).stream()
