@@ -151,5 +151,6 @@ class ReportTest {
         assertThat(Fixtures.problems("{\"keys\": \"new\", \"" + key + "\", }"))
                 .contains("***")
                 .doesNotContain(key);
+        assertThat(Fixtures.problems("{\"key_file\": \"" + key + "x\"}")).doesNotContain(key);
     }
 }

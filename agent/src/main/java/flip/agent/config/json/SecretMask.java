@@ -14,9 +14,12 @@ final class SecretMask {
             Pattern.compile(
                     "(?i)(?:key|kye|kee|secret|passw)(?!_file)[\\w-]{0,20}[\"']?\\s{0,100}:\\s{0,100}");
 
-    /** A key as {@code flip keygen} prints it. A typing error may put one anywhere. */
+    /**
+     * A key as {@code flip keygen} prints it. A typing error may put one anywhere, with a few
+     * characters more or less.
+     */
     private static final Pattern GENERATED =
-            Pattern.compile("(?<![\\w-])(?=[\\w-]{0,42}[A-Z])[\\w-]{43}(?![\\w-])");
+            Pattern.compile("(?<![\\w-])(?=[\\w-]{0,42}[A-Z])[\\w-]{40,46}(?![\\w-])");
 
     private SecretMask() {}
 
