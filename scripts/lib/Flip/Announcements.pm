@@ -62,6 +62,7 @@ sub end {
 # The time of the next announcement; undefined if there is none.
 sub due_at {
     my ($self) = @_;
+    $self->{queues} = {} if !%{$self->{valid}} && %{$self->{queues}};
     my @moments;
     for my $name (keys %{$self->{queues}}) {
         my ($first) = sort { $a <=> $b } map { $_ && @$_ ? $_->[0][0] : () } @{$self->{queues}{$name}};

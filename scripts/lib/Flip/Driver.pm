@@ -70,7 +70,9 @@ sub hear {
     my ($self, @lines) = @_;
     my ($verb, @same) = ('');
     for my $line (@lines) {
-        if ($line =~ /^(\d{1,18}) (\w+)(?: (.*))?$/ && $VERB{$2}) {
+        if (!@same && $line =~ /^(\d{1,18}) clock$/) { # This comes every second, so it takes the shortest way.
+            $self->{lines}{unwritten} .= sprintf "%s ok %.3f\n", "$1", Flip::Clock::told();
+        } elsif ($line =~ /^(\d{1,18}) (\w+)(?: (.*))?$/ && $VERB{$2}) {
             my ($id, $new, $rest) = ($1, $2, $3 // '');
             if ($new ne $verb) {
                 $self->carry_out($verb, @same);
@@ -78,7 +80,7 @@ sub hear {
             }
             push @same, {id => $id, rest => $rest};
         } else {
-            $self->carry_out($verb, @same);
+            $self->carry_out($verb, @same) if @same;
             ($verb, @same) = ('');
             $self->hear_other($line);
         }
@@ -105,6 +107,7 @@ sub hear_other {
 sub carry_out {
     my ($self, $verb, @requests) = @_;
     return unless @requests;
+    $self->{lines}->write_on; # No earlier answer waits for this work.
     my $done = eval { $VERB{$verb}->($self, @requests); 1 };
     my $why = $@;
     for my $each (grep { !$done } @requests) {

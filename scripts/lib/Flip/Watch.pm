@@ -15,7 +15,7 @@ use Flip::Route;
 
 use constant {
     VERSION => 1,
-    LOOK_PERIOD => 5500,   # Most milliseconds between two looks at the interfaces and their addresses.
+    LOOK_PERIOD => 60_000, # Most milliseconds between two looks at the interfaces and their addresses.
     ROUTE_PERIOD => 2500,  # The same, while routes come with an address.
     LISTEN_PAUSE => 20,    # Milliseconds between two readings of packets. So a flood cannot fill a processor.
     SOON => 100,           # Milliseconds until the first look at a new address.
@@ -127,7 +127,7 @@ sub hear {
         $self->announce_all($now);
     } elsif ($line eq 'echo') {
         $self->{lines}->say('echo');
-        $self->{look_at} = $now; # This process is awake anyway.
+        $self->{look_at} = $now if !$self->{changes} || %{$self->{deaf}}; # No report would come.
     } else {
         $wrong = 'no such request';
     }

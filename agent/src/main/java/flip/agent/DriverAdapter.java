@@ -199,7 +199,9 @@ final class DriverAdapter {
     /** Renews the leases that are due. */
     void renew() {
         Moment now = clock.now();
-        acquired.replaceAll((system, held) -> renewed(system, held, now));
+        for (Map.Entry<String, Held> each : acquired.entrySet()) {
+            each.setValue(renewed(each.getKey(), each.getValue(), now));
+        }
     }
 
     private Held renewed(String system, Held held, Moment now) {

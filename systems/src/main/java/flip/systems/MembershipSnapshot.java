@@ -46,6 +46,16 @@ record MembershipSnapshot(
         return new Rights(isLeased(now), proposedDown, incarnation, knownEpoch);
     }
 
+    /**
+     * Compares after each event. The generated equals of a record would cost several times as much.
+     */
+    boolean has(Moment now, Rights rights) {
+        return rights.leased() == isLeased(now)
+                && rights.proposedDown() == proposedDown
+                && rights.knownEpoch() == knownEpoch
+                && rights.incarnation().equals(incarnation);
+    }
+
     /** Latest statement of a member about its releases. */
     record Release(Incarnation incarnation, long settled) {}
 

@@ -54,7 +54,7 @@ final class ReconcileTrigger {
     boolean isFullRunNeeded(Moment now, MembershipSnapshot snapshot) {
         return changed
                 || !wakeAt.isAfter(now)
-                || !rights.equals(snapshot.rights(now))
+                || !snapshot.has(now, rights)
                 || (!done && isNews(snapshot));
     }
 

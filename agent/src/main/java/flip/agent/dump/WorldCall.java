@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import flip.systems.LastWillMessages;
 import flip.systems.World;
@@ -42,6 +43,10 @@ record WorldCall(Method method, List<Object> arguments) {
 
     /** Makes the same call to another world. */
     void repeat(World world) {
+        if (method.getName().equals("send")) { // Each heartbeat does this, and reflection is slow.
+            world.send((ServerId) arguments.get(0), (Message) arguments.get(1));
+            return;
+        }
         try {
             method.invoke(world, arguments.toArray());
         } catch (InvocationTargetException e) {
