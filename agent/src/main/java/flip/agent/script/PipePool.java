@@ -126,10 +126,9 @@ final class PipePool {
     private void sweep() {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path each : all) {
-                if (isOurs(each)
-                        && Files.getLastModifiedTime(each)
-                                .toInstant()
-                                .isBefore(Instant.now().minus(UNUSED))) {
+                // The age first: the name of an owner takes much longer to find.
+                if (each.toFile().lastModified() < Instant.now().minus(UNUSED).toEpochMilli()
+                        && isOurs(each)) {
                     delete(each);
                 }
             }
