@@ -14,6 +14,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.slf4j.LoggerFactory;
 
 /** Health check that needs no program. It may block until its thread is interrupted. */
 final class BuiltInCheck {
@@ -119,7 +122,24 @@ final class BuiltInCheck {
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
+        try {
+            socket.startHandshake();
+        } finally {
+            forgetCertificates();
+        }
         return socket;
+    }
+
+    /**
+     * Java keeps 750 certificates, trusted or not, and a hostile one takes megabytes of the heap.
+     */
+    private static void forgetCertificates() {
+        try {
+            CertificateFactory.getInstance("X.509").generateCertificate(null);
+        } catch (CertificateException expected) {
+            LoggerFactory.getLogger(BuiltInCheck.class)
+                    .trace("a call without input has emptied the cache");
+        }
     }
 
     private boolean isRunning() throws IOException {
