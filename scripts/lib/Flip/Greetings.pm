@@ -13,8 +13,8 @@ use constant {
 
 # The function may forbid to announce a place.
 sub new {
-    my ($class, $contacts, $allowed) = @_;
-    return bless {contacts => $contacts, allowed => $allowed, queue => [], free_at => 0}, $class;
+    my ($class, $contacts, $addresses, $allowed) = @_;
+    return bless {contacts => $contacts, addresses => $addresses, allowed => $allowed, queue => [], free_at => 0}, $class;
 }
 
 sub begin {
@@ -53,7 +53,7 @@ sub neighbours {
     my (@all, %seen);
     for my $to (@{$place->{to}}) {
         if ($to eq 'arp-cache') {
-            push @all, map { [bytes($place, $_->[0]), pack 'H12', $_->[1]] } $self->{contacts}->neighbours;
+            push @all, $self->known($place);
         } elsif (my ($network, $length) = $to =~ m{^([\d.]+)/(2[2-9]|3[0-2])$}) {
             my $size = 1 << 32 - $length;
             my $first = unpack('N', bytes($place, $network) || next) & -$size;
@@ -63,6 +63,20 @@ sub neighbours {
         }
     }
     return grep { $_->[0] && $_->[0] ne $place->{bytes} && !$seen{"@$_"}++ } @all;
+}
+
+# The shared neighbours, without those in a subnet that this host has on another interface only.
+sub known {
+    my ($self, $place) = @_;
+    my %is_here;
+    for my $own (grep { $_->{family} == $place->{family} } map { @$_ } values %{$self->{addresses}->followed}) {
+        $is_here{$own->{prefix}}{unpack "B$own->{prefix}", $own->{bytes}} ||= $own->{index} == $place->{index};
+    }
+    return grep {
+        my $address = $_->[0];
+        my @subnets = map { $is_here{$_}{unpack "B$_", $address} // () } keys %is_here;
+        !@subnets || grep { $_ } @subnets;
+    } map { [bytes($place, $_->[0]), pack 'H12', $_->[1]] } $self->{contacts}->neighbours;
 }
 
 # An address in bytes; '' if it is not of the IP version of the place.

@@ -42,7 +42,7 @@ sub new {
     $self->{changes} = eval { Flip::Netlink->new(Flip::Netlink::ROUTE, Flip::Addresses::OF_LINKS | Flip::Addresses::OF_ADDRESSES) };
     $self->{announcements} = Flip::Announcements->new(Flip::Announcements::FOR_EVER, 1, sub { $self->may_announce($_[0]) });
     $self->{contacts} = Flip::Contacts->new($lines);
-    $self->{greetings} = Flip::Greetings->new($self->{contacts}, sub { $self->is_here($_[0]) });
+    $self->{greetings} = Flip::Greetings->new(@$self{qw(contacts addresses)}, sub { $self->is_here($_[0]) });
     return $self;
 }
 
