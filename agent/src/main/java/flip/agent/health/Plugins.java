@@ -113,9 +113,11 @@ public final class Plugins {
         if (!(byName.get(name) instanceof Plugin.Check check)) {
             return whyNotCheck(name);
         }
-        return off.containsKey(name)
+        // A slow target must not switch off the driver of the same plugin.
+        String part = name + " (check)";
+        return off.containsKey(name) || off.containsKey(part)
                 ? Optional.empty()
-                : call(name, limit, () -> check.failure(system)).flatMap(it -> it);
+                : call(part, limit, () -> check.failure(system)).flatMap(it -> it);
     }
 
     boolean isAnyListener() {
@@ -128,8 +130,11 @@ public final class Plugins {
     }
 
     private void tell(String name, Consumer<Plugin.Listener> news) {
-        if (!off.containsKey(name) && byName.get(name) instanceof Plugin.Listener listener) {
-            call(name, LIMIT, Executors.callable(() -> news.accept(listener), true));
+        String part = name + " (listener)";
+        if (!off.containsKey(name)
+                && !off.containsKey(part)
+                && byName.get(name) instanceof Plugin.Listener listener) {
+            call(part, LIMIT, Executors.callable(() -> news.accept(listener), true));
         }
     }
 

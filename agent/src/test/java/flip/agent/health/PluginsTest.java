@@ -58,7 +58,8 @@ class PluginsTest {
 
         assertThat(plugins.failure("good", "web", LIMIT)).contains("cold");
         assertThat(plugins.problems().toString())
-                .containsSubsequence("bad is switched off", "deep", "broken.jar is switched off");
+                .containsSubsequence(
+                        "bad (check) is switched off", "deep", "broken.jar is switched off");
     }
 
     @Test
@@ -73,6 +74,18 @@ class PluginsTest {
 
         await().until(() -> run(plugins, true) instanceof RunOutcome.Succeeded);
         assertThat(run(plugins, false).reason()).isEqualTo("plugin slow is switched off");
+    }
+
+    @Test
+    void aSlowCheckLeavesTheDriverOn() {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("slow", new Doing("slow", answer::join));
+
+        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        answer.complete(Optional.empty());
+
+        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
     }
 
     private RunOutcome run(Plugins plugins, boolean down) {
