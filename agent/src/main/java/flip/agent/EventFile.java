@@ -2,6 +2,7 @@ package flip.agent;
 
 import com.google.common.base.Ascii;
 import flip.agent.admin.PastEvent;
+import flip.agent.config.FileAccess;
 import flip.agent.script.OutputLines;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,7 +98,7 @@ final class EventFile implements AutoCloseable {
 
     /** Reads the end of a file, and skips damaged lines. */
     private static Stream<PastEvent> read(Path file, int bytes) throws IOException {
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || isForeign(file)) {
             return Stream.of();
         }
         try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -112,8 +113,14 @@ final class EventFile implements AutoCloseable {
                                             Long.parseLong(it.group(1)),
                                             it.group(2),
                                             it.group(3),
-                                            it.group(4)));
+                                            OutputLines.printable(it.group(4))));
         }
+    }
+
+    private static boolean isForeign(Path file) {
+        return FileAccess.of(file, LinkOption.NOFOLLOW_LINKS)
+                .filter(FileAccess::isForeign)
+                .isPresent();
     }
 
     /** Waits a moment for the last events. */
@@ -130,6 +137,9 @@ final class EventFile implements AutoCloseable {
 
         @Override
         public void write(byte[] line, int from, int length) throws IOException {
+            if (isForeign(newer)) {
+                throw new IOException(newer + " belongs to another user");
+            }
             if (newer.toFile().length() > LIMIT_BYTES) {
                 Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
             }

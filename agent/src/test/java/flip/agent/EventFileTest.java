@@ -45,4 +45,13 @@ class EventFileTest {
                     .hasSizeBetween(EventFile.LIMIT_BYTES / 2000, EventFile.LIMIT_BYTES / 950);
         }
     }
+
+    @Test
+    void aDamagedFileCannotControlTheTerminal() throws IOException {
+        Files.writeString(folder.resolve("events"), "1\t2026-01-01T00:00:00Z\tmove\t\033[2J\n");
+
+        try (EventFile file = new EventFile(folder)) {
+            assertThat(file.after(0).get(0).text()).endsWith("[2J").doesNotContain("\033");
+        }
+    }
 }
