@@ -57,15 +57,32 @@ sub become_job {
 }
 
 sub descendants {
+    my $children = -e "/proc/$$/task/$$/children" ? \&listed_children : children_by_search();
+    my @all = ($$);
+    for (my $at = 0; $at < @all; $at++) {
+        push @all, $children->($all[$at]);
+    }
+    return @all[1 .. $#all];
+}
+
+# Reads nothing of other processes, so they cannot delay the end of a job.
+sub listed_children {
+    my ($parent) = @_;
+    my @children;
+    for my $path (glob "/proc/$parent/task/*/children") {
+        open my $file, '<', $path or next; # It has ended.
+        push @children, split ' ', readline($file) // '';
+    }
+    return @children;
+}
+
+# Returns a function like listed_children, for kernels that keep no such list.
+sub children_by_search {
     my %children;
     for my $path (glob '/proc/[0-9]*/stat') {
         open my $file, '<', $path or next; # It has ended.
         read $file, my $stat, 200;
         push @{$children{$2}}, $1 if ($stat // '') =~ /^(\d+) .*\) . (\d+) /s;
     }
-    my @all = ($$);
-    for (my $at = 0; $at < @all; $at++) {
-        push @all, @{delete $children{$all[$at]} // []};
-    }
-    return @all[1 .. $#all];
+    return sub { @{delete $children{$_[0]} // []} };
 }
