@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
@@ -107,6 +108,7 @@ final class EventFile implements AutoCloseable {
             return Pattern.compile("(?m)^(\\d{1,18})\t([\\dT:.-]+Z)\t(\\w+)\t(.*)\n")
                     .matcher(text)
                     .results()
+                    .filter(it -> isTime(it.group(2)))
                     .map(
                             it ->
                                     new PastEvent(
@@ -114,6 +116,15 @@ final class EventFile implements AutoCloseable {
                                             it.group(2),
                                             it.group(3),
                                             OutputLines.printable(it.group(4))));
+        }
+    }
+
+    private static boolean isTime(String text) {
+        try {
+            Instant unused = Instant.parse(text);
+            return true;
+        } catch (DateTimeParseException e) {
+            return false;
         }
     }
 

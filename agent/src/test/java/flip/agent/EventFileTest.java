@@ -2,6 +2,7 @@ package flip.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.agent.admin.PastEvent;
 import java.io.IOException;
@@ -53,5 +54,31 @@ class EventFileTest {
         try (EventFile file = new EventFile(folder)) {
             assertThat(file.after(0).get(0).text()).endsWith("[2J").doesNotContain("\033");
         }
+    }
+
+    @Test
+    void aLineWithADamagedTimeIsSkipped() throws IOException {
+        Files.writeString(
+                folder.resolve("events"),
+                "1\t2026-19-01T00:00:00Z\tmove\tone\n2\t2026-01-01T00:00:00Z\tmove\ttwo\n");
+
+        try (EventFile file = new EventFile(folder)) {
+            assertThat(file.after(0)).extracting(PastEvent::text).containsExactly("two");
+        }
+    }
+
+    @Test
+    void theFileOfAnotherUserIsNeitherReadNorWritten() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        String forged = "1\t2026-01-01T00:00:00Z\tmove\tforged\n";
+        Path events = Files.writeString(folder.resolve("events"), forged);
+        Files.setAttribute(events, "unix:uid", 4242);
+
+        try (EventFile file = new EventFile(folder)) {
+            file.add("move", "real");
+            assertThat(file.after(0)).isEmpty();
+        }
+
+        assertThat(events).hasContent(forged);
     }
 }
