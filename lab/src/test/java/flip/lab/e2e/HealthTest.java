@@ -46,6 +46,7 @@ class HealthTest {
         scene.agents().startAll();
         scene.awaitStatus("flip2", status -> status.problems().isEmpty());
         List<String> order = new ArrayList<>(List.of("flip1", "flip"));
+        scene.ask("flip1", "failback"); // Its first check may have come after that of flip.
         web.awaitAnswer("flip1");
 
         for (Trouble trouble : Trouble.values()) {
@@ -115,7 +116,7 @@ class HealthTest {
         ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
         file.with(
                 "ip",
-                "{'check_interval': 200, 'check': ['/bin/sh', '-c', 'echo gone; [ $FLIP_SERVER = flip ]'], 'health': [{'command': '/usr/bin/yes y', 'timeout': 100, 'then': 'avoid'}]}");
+                "{'check_interval': 200, 'check': ['/bin/sh', '-c', 'echo gone; [ $FLIP_SERVER = flip ]']}");
 
         scene.agents().startAll();
 
@@ -124,8 +125,19 @@ class HealthTest {
         assertThat(scene.ask("flip1", "events"))
                 .containsSubsequence(
                         "gone (exit code 1); it is started again",
-                        "gone (exit code 1); another server")
-                .contains("flip is avoided for ip: command /usr/bin/yes y: no");
+                        "gone (exit code 1); another server");
+    }
+
+    @Test
+    void aCheckThatPrintsWithoutEndHasFailed() {
+        scene.documented(Timings.DOCUMENTED)
+                .with(
+                        "ip",
+                        "{'health': [{'command': '/usr/bin/yes y', 'timeout': 100, 'then': 'avoid'}]}");
+
+        scene.agents().startAll();
+
+        scene.awaitProblem("flip2", "flip is avoided for ip: command /usr/bin/yes y: no");
     }
 
     @Test
