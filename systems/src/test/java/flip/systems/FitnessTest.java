@@ -262,6 +262,17 @@ class FitnessTest {
         all.until(() -> all.table().equals(List.of("job b", "x b")));
     }
 
+    @Test
+    void aReasonNamesItsHostInTheLogOfAnotherServer() {
+        start(Supervision.NONE);
+
+        tell("a", new Event.Checked("ip", Fitness.UNFIT, "this host has no carrier"));
+
+        assertThat(all.house("b").notices)
+                .extracting(Notice::sentence)
+                .anyMatch(it -> it.startsWith("a is unfit for ip: a has no carrier"));
+    }
+
     @ParameterizedTest
     @MethodSource("withAndWithoutChecks")
     void aServerThatBeginsToRecoverTakesNothingBack(Supervision supervision) {
