@@ -113,10 +113,12 @@ final class LastWillTracker {
 
     /**
      * R18: returns whether this tool may acquire data now. While a driver has the last will, only
-     * that driver may.
+     * that driver may. A driver that was asked to give it back must answer first: it may be
+     * exiting.
      */
     boolean allows(Tool tool) {
-        return holder.isEmpty() || (tool instanceof Tool.Driver driver && isWith(driver.named()));
+        return holder.isEmpty()
+                || (!takingBack && tool instanceof Tool.Driver driver && isWith(driver.named()));
     }
 
     /**

@@ -143,7 +143,7 @@ public final class Node {
         } else if (event instanceof Event.DriverReady ready) {
             reconciler.lastWill().ready(ready.driver());
         } else if (event instanceof Event.DriverEnded gone
-                && reconciler.lastWill().ended(gone.driver())) {
+                && reconciler.driverEnded(gone.driver())) {
             effects.addAll(membership.lastWillMayBeSent(now));
         } else if (event instanceof Event.WillTakenBack back) {
             reconciler.lastWillTakenBack(back.driver());

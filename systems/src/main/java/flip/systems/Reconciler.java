@@ -201,6 +201,12 @@ final class Reconciler {
         }
     }
 
+    /** Notes the end of a driver's process. Returns whether it may have sent the last will. */
+    boolean driverEnded(String driver) {
+        trigger.change();
+        return lastWill.ended(driver);
+    }
+
     private void tell(Notice notice) {
         actions.add(new Action.Tell(notice));
     }

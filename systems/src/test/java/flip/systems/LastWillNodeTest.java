@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole nodes with data in a driver, and their last wills. */
 class LastWillNodeTest {
@@ -204,6 +206,24 @@ class LastWillNodeTest {
         all.until(() -> owner.status().incarnation().number() > named);
         all.until(() -> all.table().equals(ALL_UP));
         assertThat(all.mostHolders.values()).containsOnly(1);
+    }
+
+    /** The driver may be exiting. An {@code alive} would fail, and exclude this server for good. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nothingIsAcquiredWhileTheDriverOwesTheLastWill(boolean exits) {
+        isReady();
+        all.cut("flip1");
+        all.until(() -> all.table().equals(FLIP_HAS_BOTH));
+        assertThat(owner.takenBack).containsExactly(DRIVER);
+
+        all.heal();
+        all.until(() -> owner.status().leased() && all.table().size() == 1);
+        all.passes(Duration.ofSeconds(1));
+        assertThat(owner.held).isEmpty();
+
+        owner.step(exits ? new Event.DriverEnded(DRIVER) : new Event.WillTakenBack(DRIVER));
+        assertThat(all.table()).isEqualTo(ALL_UP);
     }
 
     @Test

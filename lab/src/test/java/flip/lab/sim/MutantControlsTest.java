@@ -57,8 +57,8 @@ class MutantControlsTest {
     private static final Mutant WILL_COVERS_LESS =
             Mutant.of(
                             "flip.systems.LastWillTracker",
-                            "return holder.isEmpty() ||",
-                            "return true ||")
+                            "|| (!takingBack &&",
+                            "|| true || (!takingBack &&")
                     .and("flip.systems.LastWillTracker", "held.size() == 1", "!held.isEmpty()");
     private static final Mutant GRANT_IS_FORGOTTEN =
             Mutant.of(
