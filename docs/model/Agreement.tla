@@ -5,7 +5,7 @@
 (*                                                                         *)
 (* The checker TLC visits every order of a few rounds, grants, restarts    *)
 (* and clock ticks. So it finds for certain what the simulator may meet    *)
-(* once in a million runs. The rules R3 to R8 and the invariants I1, I10   *)
+(* once in a million runs. Rules R3 to R8, R12 and the invariants I1, I10  *)
 (* and I11 are those of docs/design.md. The constant Without names the     *)
 (* rules that are switched off. ModelTest shows two things: with all rules *)
 (* no invariant breaks, and without any one of them an invariant does.     *)
@@ -15,15 +15,15 @@
 (*   Only the guard is here, which makes up for drift.                     *)
 (* - Lost and late messages. They need no steps of their own, because      *)
 (*   every step may come late or never.                                    *)
-(* - X as a voter, and other voters. X never votes. A new generation has   *)
-(*   the same voters, with the same disks.                                 *)
+(* - X as a voter. X never votes.                                          *)
+(* - Whether the new voters are reached. Only progress depends on that.    *)
 (* - How a cluster forms, and what lost disks do to it: see Formation.tla. *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets, TLC
 
 CONSTANTS
-    Voters,       \* the voters
-    Q,            \* how many of them must agree: the quorum
+    Voters,       \* the first voters
+    Spares,       \* servers that may get a vote
     L,            \* how long a lease grant lasts: ping_timeout
     Guard,        \* how much longer the voter waits
     LastMoment,   \* the clock stops here
@@ -48,10 +48,10 @@ VARIABLES
     doomed,       \* the incarnation of X whose end was proposed to it, if any
     \* The server X.
     life,         \* its incarnation
-    leaseUntil,   \* for each voter: the end of its grant
+    leaseUntil,   \* for each generation and voter: the end of its grant
     \* The rounds, one for each ballot.
     asked,        \* the change that prepare asks about, if any
-    generation,   \* the generation of the round
+    generation,   \* the generation of the round, with its voters
     answers,      \* the answer of each voter to prepare, if any
     proposal,     \* the view that accept asks for, if any
     accepts,      \* the voters that accepted it
@@ -65,28 +65,42 @@ vars   == <<now, disk, memory, server, rounds, restarts>>
 
 Rule(name) == name \notin Without
 Ballots == 1..LastBallot
-Enough(S) == Cardinality(S) >= IF Rule("quorum") THEN Q ELSE Q - 1
+All == Voters \cup Spares
+
+\* The quorum Q of the voters V is a majority. A set must have N - Q + 1 of them to meet every quorum.
+Q(V) == Cardinality(V) \div 2 + 1
+Blocking(V) == Cardinality(V) - Q(V) + 1
+Enough(S, V) == Cardinality(S \cap V) >= IF Rule("quorum") THEN Q(V) ELSE Q(V) - 1
 
 (***************************************************************************)
-(* A view: its number, its generation, the ballot that made it, whether X  *)
-(* is up, and the incarnation ("life") of X. If X is down, that is the     *)
-(* incarnation that ended.                                                 *)
+(* A view: its number, its generation and voters, the ballot that made it, *)
+(* whether X is up, and the incarnation ("life") of X. If X is down, that  *)
+(* is the incarnation that ended.                                          *)
 (***************************************************************************)
-FirstView == [epoch |-> 1, gen |-> 1, by |-> 0, up |-> TRUE, life |-> 1]
+FirstView == [epoch |-> 1, gen |-> 1, voters |-> Voters, by |-> 0, up |-> TRUE, life |-> 1]
 
 IsOver(view, l) == view.life > l \/ (view.life = l /\ ~view.up)
 
 \* Empty values. They have the same fields as real ones, because TLC compares only such records.
-NoView   == [epoch |-> 0, gen |-> 1, by |-> 0, up |-> TRUE, life |-> 0]
-NoChange == [kind |-> "none", life |-> 0]
+NoView   == [epoch |-> 0, gen |-> 1, voters |-> Voters, by |-> 0, up |-> TRUE, life |-> 0]
+NoChange == [kind |-> "none", life |-> 0, voters |-> {}]
 NoAnswer == [in |-> 0, view |-> NoView, known |-> NoView, agrees |-> FALSE]
 NoDoom   == [life |-> 0, asked |-> 0, knew |-> 0]
+NoLease  == [g \in 1..LastGeneration |-> [v \in All |-> 0]]
 
-\* "voters" begins a new generation. "other" stands for any change that is not about X.
+\* A new generation begins with "voters" (the same ones), "remove" (any number of them) and "admit"
+\* (one more). "other" stands for any other change that is not about X.
 Changes(b) ==
     LET kinds == IF b = 1 THEN FirstKinds ELSE Kinds
-    IN  [kind : kinds \cap {"down", "up"}, life : 1..LastLife]
-        \cup [kind : kinds \cap {"other", "voters"}, life : {0}]
+    IN  [kind : kinds \cap {"down", "up"}, life : 1..LastLife, voters : {{}}]
+        \cup [kind : kinds \cap {"other", "voters"}, life : {0}, voters : {{}}]
+        \cup [kind : kinds \cap {"remove"}, life : {0}, voters : SUBSET Voters \ {{}}]
+        \cup [kind : kinds \cap {"admit"}, life : {0}, voters : {{s} : s \in Spares}]
+
+Begins(change) == change.kind \in {"voters", "remove", "admit"}
+
+VotersAfter(view, change) ==
+    IF change.kind = "remove" THEN view.voters \ change.voters ELSE view.voters \cup change.voters
 
 IsAboutX(change) == change.kind \in {"down", "up"}
 
@@ -96,16 +110,26 @@ Fits(change, view) ==
       [] change.kind = "up"    -> \/ change.life > view.life
                                   \/ ~Rule("R7") /\ ~view.up /\ change.life = view.life
       [] change.kind = "voters" -> view.gen < LastGeneration
+      [] change.kind \in {"remove", "admit"} ->
+            view.gen < LastGeneration /\ VotersAfter(view, change) \notin {{}, view.voters}
       [] change.kind = "other" -> TRUE
 
 Amended(view, change, ballot) ==
     [epoch |-> view.epoch + 1,
-     gen   |-> view.gen + (IF change.kind = "voters" THEN 1 ELSE 0),
+     gen   |-> view.gen + (IF Begins(change) THEN 1 ELSE 0),
+     voters |-> VotersAfter(view, change),
      by    |-> ballot,
      up    |-> IF IsAboutX(change) THEN change.kind = "up" ELSE view.up,
      life  |-> IF IsAboutX(change) THEN change.life ELSE view.life]
 
-Chosen == {FirstView} \cup {proposal[b] : b \in {c \in Ballots : proposal[c] /= NoView /\ Enough(accepts[c])}}
+\* R12: the old voters decide on the view that begins a generation.
+Deciders(b) == IF Rule("old quorum") THEN generation[b].voters ELSE proposal[b].voters
+
+Chosen ==
+    {FirstView} \cup
+    {proposal[b] : b \in {c \in Ballots : proposal[c] /= NoView /\ Enough(accepts[c], Deciders(c))}}
+
+GenerationOf(view) == [number |-> view.gen, voters |-> view.voters]
 
 (***************************************************************************)
 (* Time, and how it frees a voter.                                         *)
@@ -114,9 +138,10 @@ Tick ==
     /\ now < LastMoment
     /\ now' = now + 1
     \* Times that are over become 0. So states that behave alike are equal, and TLC visits them once.
-    /\ boundUntil' = [v \in Voters |-> IF boundUntil[v] <= now + 1 THEN 0 ELSE boundUntil[v]]
-    /\ waitsUntil' = [v \in Voters |-> IF waitsUntil[v] <= now + 1 THEN 0 ELSE waitsUntil[v]]
-    /\ leaseUntil' = [v \in Voters |-> IF leaseUntil[v] + Guard <= now + 1 THEN 0 ELSE leaseUntil[v]]
+    /\ boundUntil' = [v \in All |-> IF boundUntil[v] <= now + 1 THEN 0 ELSE boundUntil[v]]
+    /\ waitsUntil' = [v \in All |-> IF waitsUntil[v] <= now + 1 THEN 0 ELSE waitsUntil[v]]
+    /\ leaseUntil' = [g \in 1..LastGeneration |-> [v \in All |->
+            IF leaseUntil[g][v] + Guard <= now + 1 THEN 0 ELSE leaseUntil[g][v]]]
     /\ UNCHANGED <<disk, doomed, life, rounds, restarts>>
 
 \* Whether the voter may vote X down: its last grant has ended, and it has run long enough (R6) for
@@ -142,30 +167,34 @@ Restart(v) ==
 (* Leases.                                                                 *)
 (***************************************************************************)
 \* R8: no grant for an incarnation whose end this voter accepted, or was asked to accept.
+\* R12: no grant in a generation whose end it accepted.
 MayGrant(v) ==
     LET ahead  == Rule("R8") /\ accepted[v].epoch > known[v].epoch
         newest == IF ahead THEN accepted[v] ELSE known[v]
     IN  /\ newest.up /\ newest.life = life
         /\ doomed[v].life < life
+        /\ v \in known[v].voters
+        /\ Rule("R12") => accepted[v].gen = known[v].gen
 
 \* The answer to a ping of X arrives at once. X counts from its ping, so a later answer would only be
 \* worth less.
 Grant(v) ==
     /\ MayGrant(v)
     /\ boundUntil' = [boundUntil EXCEPT ![v] = now + L + (IF Rule("guard") THEN Guard ELSE 0)]
-    /\ leaseUntil' = [leaseUntil EXCEPT ![v] = now + L]
+    /\ leaseUntil' = [leaseUntil EXCEPT ![known[v].gen][v] = now + L]
     /\ UNCHANGED <<now, disk, waitsUntil, doomed, life, rounds, restarts>>
 
 \* X first releases everything, and then begins its next incarnation.
 NextLife ==
     /\ life < LastLife
     /\ life' = life + 1
-    /\ leaseUntil' = [v \in Voters |-> 0]
+    /\ leaseUntil' = NoLease
     /\ UNCHANGED <<now, disk, memory, rounds, restarts>>
 
-\* Whether X has a lease at that moment: N - Q + 1 grants that last longer.
+\* Whether X has a lease at that moment: N - Q + 1 grants of one generation that last longer.
 IsLeased(moment) ==
-    Cardinality({v \in Voters : leaseUntil[v] > moment}) >= Cardinality(Voters) - Q + 1
+    \E view \in Chosen :
+        Cardinality({v \in view.voters : leaseUntil[view.gen][v] > moment}) >= Blocking(view.voters)
 
 (***************************************************************************)
 (* Step 1: prepare. A round begins with its first answer. Rounds begin in  *)
@@ -180,14 +209,15 @@ Agrees(v, change) ==
 
 \* A vote of "not yet" needs no step of its own. It is the same as an answer that comes later.
 Answer(b, v, change) ==
+    /\ v \in known[v].voters
     /\ promised[v] < b /\ proposal[b] = NoView
     /\ asked[b] \in {NoChange, change}
-    /\ asked[b] /= NoChange => generation[b] = known[v].gen
+    /\ asked[b] /= NoChange => generation[b] = GenerationOf(known[v])
     /\ asked[b] = NoChange =>
         /\ b > 1 => asked[b - 1] /= NoChange
         /\ change.kind = "up" => change.life = life /\ (Rule("R7") => life > 1)
     /\ asked' = [asked EXCEPT ![b] = change]
-    /\ generation' = [generation EXCEPT ![b] = known[v].gen]
+    /\ generation' = [generation EXCEPT ![b] = GenerationOf(known[v])]
     /\ answers' = [answers EXCEPT ![b][v] =
             [in |-> acceptedIn[v], view |-> accepted[v], known |-> known[v],
              agrees |-> Agrees(v, change)]]
@@ -200,7 +230,7 @@ Answer(b, v, change) ==
 \* R3: at most N - Q voters have missed a chosen view. So the (N - Q + 1)-th lowest ballot is the
 \* lowest that may have been chosen.
 Base(b, S) ==
-    LET place == IF Rule("R3") THEN Cardinality(Voters) - Q + 1 ELSE 1
+    LET place == IF Rule("R3") THEN Blocking(generation[b].voters) ELSE 1
         ranked(v) == Cardinality({w \in S : answers[b][w].in <= answers[b][v].in})
         able == {v \in S : ranked(v) >= IF place < Cardinality(S) THEN place ELSE Cardinality(S)}
         lowest == CHOOSE v \in able : \A w \in able : answers[b][v].in <= answers[b][w].in
@@ -215,12 +245,12 @@ Newest(b, S) ==
 Propose(b, S) ==
     /\ proposal[b] = NoView
     /\ \A v \in S : answers[b][v] /= NoAnswer
-    /\ Enough(S)
+    /\ Enough(S, generation[b].voters)
     /\ LET base     == Base(b, S)
            newest   == Newest(b, S)
            unchosen == base.epoch > newest.epoch
            under    == IF unchosen THEN base ELSE newest
-           made     == /\ Enough({v \in S : answers[b][v].agrees})
+           made     == /\ Enough({v \in S : answers[b][v].agrees}, generation[b].voters)
                        /\ Fits(asked[b], under)
        IN  \/ /\ unchosen
               /\ Rule("R4") \/ ~made
@@ -228,7 +258,7 @@ Propose(b, S) ==
            \/ /\ ~unchosen \/ ~Rule("R4")
               /\ made
               /\ proposal' = [proposal EXCEPT ![b] = Amended(under, asked[b], b)]
-    /\ answers' = [answers EXCEPT ![b] = [v \in Voters |-> NoAnswer]]
+    /\ answers' = [answers EXCEPT ![b] = [v \in All |-> NoAnswer]]
     /\ UNCHANGED <<now, disk, memory, server, asked, generation, accepts, restarts>>
 
 (***************************************************************************)
@@ -250,7 +280,8 @@ Asked(v, view) ==
 
 IsAsked(b, v) ==
     /\ proposal[b] /= NoView
-    /\ generation[b] = known[v].gen
+    /\ v \in known[v].voters
+    /\ generation[b] = GenerationOf(known[v])
     /\ promised[v] <= b
     /\ proposal[b].epoch >= known[v].epoch
 
@@ -295,18 +326,18 @@ Learn(v, view) ==
 -----------------------------------------------------------------------------
 Init ==
     /\ now = 0
-    /\ promised = [v \in Voters |-> 0]
-    /\ acceptedIn = [v \in Voters |-> 0]
-    /\ accepted = [v \in Voters |-> FirstView]
-    /\ known = [v \in Voters |-> FirstView]
-    /\ boundUntil = [v \in Voters |-> 0]
-    /\ waitsUntil = [v \in Voters |-> 0]
-    /\ doomed = [v \in Voters |-> NoDoom]
+    /\ promised = [v \in All |-> 0]
+    /\ acceptedIn = [v \in All |-> 0]
+    /\ accepted = [v \in All |-> FirstView]
+    /\ known = [v \in All |-> FirstView]
+    /\ boundUntil = [v \in All |-> 0]
+    /\ waitsUntil = [v \in All |-> 0]
+    /\ doomed = [v \in All |-> NoDoom]
     /\ life = 1
-    /\ leaseUntil = [v \in Voters |-> 0]
+    /\ leaseUntil = NoLease
     /\ asked = [b \in Ballots |-> NoChange]
-    /\ generation = [b \in Ballots |-> 1]
-    /\ answers = [b \in Ballots |-> [v \in Voters |-> NoAnswer]]
+    /\ generation = [b \in Ballots |-> GenerationOf(FirstView)]
+    /\ answers = [b \in Ballots |-> [v \in All |-> NoAnswer]]
     /\ proposal = [b \in Ballots |-> NoView]
     /\ accepts = [b \in Ballots |-> {}]
     /\ restarts = 0
@@ -314,17 +345,17 @@ Init ==
 Next ==
     \/ Tick
     \/ NextLife
-    \/ \E v \in Voters : Restart(v) \/ Grant(v) \/ \E view \in Chosen : Learn(v, view)
+    \/ \E v \in All : Restart(v) \/ Grant(v) \/ \E view \in Chosen : Learn(v, view)
     \/ \E b \in Ballots :
-        \/ \E S \in SUBSET Voters : Propose(b, S)
-        \/ \E v \in Voters :
+        \/ \E S \in SUBSET generation[b].voters : Propose(b, S)
+        \/ \E v \in All :
             \/ \E change \in Changes(b) : Answer(b, v, change)
             \/ Accept(b, v)
             \/ Object(b, v)
 
 Spec == Init /\ [][Next]_vars
 
-Alike == Permutations(Voters)
+Alike == Permutations(Voters) \cup Permutations(Spares)
 
 -----------------------------------------------------------------------------
 \* I1: one view per epoch.

@@ -20,7 +20,7 @@ class ModelTest {
     @TempDir private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"Rounds", "Generations", "Leases", "Lives"})
+    @ValueSource(strings = {"Rounds", "Generations", "Leases", "Lives", "Fewer", "More", "Rivals"})
     void withAllRulesNoInvariantBreaks(String instance) throws Exception {
         Tlc.Verdict verdict = check("Agreement", instance, "");
 
@@ -36,6 +36,8 @@ class ModelTest {
         "R6, Lives, LeaseIsOver",
         "R7, Rounds, NoRevival",
         "R8, Leases, LeaseIsOver",
+        "R12, Fewer, LeaseIsOver",
+        "old quorum, Rivals, OneViewPerEpoch",
         "guard, Leases, LeaseIsOver",
         "quorum, Rounds, OneViewPerEpoch",
         "persist, Rounds, OneViewPerEpoch",
