@@ -15,6 +15,10 @@ import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
 import flip.agent.health.Plugins;
 import flip.agent.health.ProgramRunner;
+import flip.agent.orders.ClusterKeys;
+import flip.agent.orders.OrderDesk;
+import flip.agent.orders.ThisHost;
+import flip.agent.orders.Upkeep;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.PersistentState;
@@ -63,6 +67,9 @@ final class Agent {
     private final Settings settings;
     private final OfferedPrograms programs;
     private final AgentShutdown agentShutdown;
+    private final ProgramRunner hooks;
+    private final ClusterKeys keys;
+    private final OrderDesk desk;
     private final ConfigReload configReload;
     private final CatalogCache catalogs;
     private final AgentAdminSource agentAdminSource;
@@ -73,7 +80,6 @@ final class Agent {
     Agent(Path config, Settings settings) {
         this.settings = settings;
         this.agentShutdown = new AgentShutdown(settings.self(), settings.catalog());
-        this.configReload = new ConfigReload(config, settings);
         this.catalogs =
                 new CatalogCache(new AgreedCatalogReader(settings.self()), settings.catalog());
         this.config = config;
@@ -83,6 +89,11 @@ final class Agent {
                         Optional.of(settings.catalog()),
                         settings.dataDir(),
                         catalogs);
+        this.hooks = new ProgramRunner(programs.folders(), settings, config);
+        NodeLink link = new NodeLink();
+        this.keys = new ClusterKeys(settings, link);
+        this.desk = new OrderDesk(config, new ThisHost(settings, hooks::find), link, keys);
+        this.configReload = new ConfigReload(config, settings, desk.upkeep());
         List<String> warnings =
                 Stream.concat(
                                 settings.warnings().stream()
@@ -91,7 +102,7 @@ final class Agent {
                                 programs.leftOver(settings.catalog()).stream())
                         .toList();
         this.agentAdminSource =
-                new AgentAdminSource(stepRecorder, warnings, configReload::problems);
+                new AgentAdminSource(link, desk, stepRecorder, warnings, configReload::problems);
         this.broken =
                 new FatalExit(
                         settings.dataDir(),
@@ -130,12 +141,14 @@ final class Agent {
                                 settings.dataDir(),
                                 DriverRegistry.HELLO_LIMIT);
                 AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir());
-                ProgramRunner hooks = new ProgramRunner(programs.folders(), settings, config);
+                hooks;
+                Upkeep upkeep = desk.upkeep();
                 EventFile events = new EventFile(settings.dataDir());
                 ScriptRunner runner = new ScriptRunner(programs.folders())) {
             LogStyle.record(events);
             agentAdminSource.attach(events);
 
+            keys.load();
             Plugins plugins = Plugins.load(settings.pluginsDir());
             file.storePrograms(programs.note());
             CompletableFuture<?> warm = CompletableFuture.supplyAsync(runner::warmUp);
@@ -150,9 +163,13 @@ final class Agent {
                             watch,
                             hooks,
                             plugins,
+                            keys,
                             stepRecorder,
                             broken,
-                            agentShutdown::uses);
+                            catalog -> {
+                                agentShutdown.uses(catalog);
+                                upkeep.wake();
+                            });
             warm.join();
             try {
                 return live(file, group, nodeServices);
@@ -194,7 +211,7 @@ final class Agent {
             try (RunningNode running =
                     new RunningNode(settings, file, group, clock, nodeServices)) {
                 agentAdminSource.attach(running, nodeServices.drivers()::reports);
-                configReload.attach(running);
+                desk.upkeep().nodeStarted();
                 agentShutdown.attach(running::tell);
                 if (admin.isEmpty()) {
                     admin = Optional.of(AdminServer.bind(adminSockets(), agentAdminSource));

@@ -2,6 +2,11 @@ package flip.agent;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.admin.AdminSource;
+import flip.agent.admin.ConfigReport;
+import flip.agent.admin.Explanation;
+import flip.agent.admin.KeyReport;
+import flip.agent.admin.OrderAnswer;
+import flip.agent.admin.OrderRequest;
 import flip.agent.admin.PastEvent;
 import flip.agent.admin.PlanPreview;
 import flip.agent.admin.RecoveryReport;
@@ -10,7 +15,7 @@ import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.admin.StatusReportBuilder;
 import flip.agent.config.FlipVersion;
 import flip.agent.dump.StepRecorder;
-import flip.membership.protocol.Fitness;
+import flip.agent.orders.OrderDesk;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Event;
@@ -19,33 +24,23 @@ import flip.systems.catalog.Catalog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Answers what the management socket asks. The node is asked on its own event loop. */
 final class AgentAdminSource implements AdminSource {
-    /**
-     * Longest wait for the event loop of the node. A command waits for 5 s, and gets the reason.
-     */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
-
     private final long startedAt = System.nanoTime();
+    private final NodeLink link;
+    private final OrderDesk desk;
     private final StepRecorder stepRecorder;
     private final List<String> warnings;
     private final Supplier<List<String>> reload;
     private volatile Optional<EventFile> events = Optional.empty();
-    private volatile Optional<RunningNode> running = Optional.empty();
     private volatile Supplier<Map<String, DriverReport>> drivers = Map::of;
 
     /**
@@ -55,7 +50,13 @@ final class AgentAdminSource implements AdminSource {
      * @param reload tells the problems of the file that was read last
      */
     AgentAdminSource(
-            StepRecorder stepRecorder, List<String> warnings, Supplier<List<String>> reload) {
+            NodeLink link,
+            OrderDesk desk,
+            StepRecorder stepRecorder,
+            List<String> warnings,
+            Supplier<List<String>> reload) {
+        this.link = link;
+        this.desk = desk;
         this.stepRecorder = stepRecorder;
         this.warnings = List.copyOf(warnings);
         this.reload = reload;
@@ -64,12 +65,13 @@ final class AgentAdminSource implements AdminSource {
     /** Takes another node, with its drivers, to answer for. */
     void attach(RunningNode present, Supplier<Map<String, DriverReport>> states) {
         drivers = states;
-        running = Optional.of(present);
+        link.attach(present);
+        desk.upkeep().wake();
     }
 
     @Override
     public StatusReport status() {
-        return onLoop(this::report).get();
+        return link.ask(this::report).get();
     }
 
     /**
@@ -84,7 +86,10 @@ final class AgentAdminSource implements AdminSource {
         Optional<String> diskTrouble = present.node().disk().trouble();
         List<String> troubles =
                 Stream.concat(present.hostTroubles().stream(), reload.get().stream()).toList();
-        List<String> all = Stream.concat(warnings.stream(), present.warnings().stream()).toList();
+        List<String> all =
+                Stream.of(warnings, present.warnings(), desk.upkeep().warnings())
+                        .flatMap(List::stream)
+                        .toList();
         return () ->
                 StatusReportBuilder.report(
                         status,
@@ -98,12 +103,14 @@ final class AgentAdminSource implements AdminSource {
                                 SafetyLayers.of(catalog, status.self(), known),
                                 diskTrouble,
                                 troubles,
-                                all));
+                                all,
+                                catalog.configuration().file().version(),
+                                catalog.revision().orders()));
     }
 
     @Override
     public String plan(List<String> down, List<String> up) {
-        return this.<Supplier<String>>onLoop(
+        return link.<Supplier<String>>ask(
                         present -> {
                             View view = present.node().view();
                             Catalog catalog = present.node().catalog();
@@ -126,29 +133,28 @@ final class AgentAdminSource implements AdminSource {
     }
 
     @Override
-    public List<String> failback() {
-        return onLoop(
-                present -> {
-                    NodeStatus status = present.node().status();
-                    List<String> systems =
-                            status.systems().keySet().stream()
-                                    .filter(
-                                            it ->
-                                                    present.node().health().endPause(it)
-                                                            || status.view()
-                                                                            .fitness(
-                                                                                    status.self(),
-                                                                                    it)
-                                                                    == Fitness.WAITING)
-                                    .toList();
-                    systems.forEach(it -> present.tell(new Event.Failback(it)));
-                    return systems;
-                });
+    public ConfigReport config() {
+        return desk.config();
+    }
+
+    @Override
+    public Explanation explain(String system, String datum) {
+        return desk.explain(system, datum);
+    }
+
+    @Override
+    public CompletableFuture<OrderAnswer> order(OrderRequest request) {
+        return desk.order(request);
+    }
+
+    @Override
+    public CompletableFuture<KeyReport> keys() {
+        return desk.keys();
     }
 
     @Override
     public byte[] dump() {
-        return onLoop(present -> dumped()); // Between two steps.
+        return link.ask(present -> dumped()); // Between two steps.
     }
 
     private byte[] dumped() {
@@ -167,7 +173,7 @@ final class AgentAdminSource implements AdminSource {
                 lost.stream()
                         .map(ServerId::new)
                         .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
-        return onLoop(
+        return link.ask(
                 present -> {
                     Optional<String> refusal = present.node().node().whyNotRecover(ids);
                     if (refusal.isPresent()) {
@@ -180,7 +186,7 @@ final class AgentAdminSource implements AdminSource {
 
     @Override
     public RecoveryReport recovery() {
-        return onLoop(
+        return link.ask(
                 present ->
                         RecoveryReport.of(
                                 present.node().node().recovery(), present.node().status()));
@@ -190,24 +196,5 @@ final class AgentAdminSource implements AdminSource {
         Map<String, Long> all = new TreeMap<>();
         present.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
         return all;
-    }
-
-    private <T> T onLoop(Function<RunningNode, T> question) {
-        RunningNode present =
-                running.orElseThrow(
-                        () -> new IllegalStateException("the agent is starting; try again"));
-        try {
-            return CompletableFuture.supplyAsync(
-                            () -> question.apply(present), present.node()::execute)
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (RejectedExecutionException e) {
-            throw new IllegalStateException("the agent is ending", e);
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof TimeoutException) {
-                throw new IllegalStateException("the node does not answer: see the log", e);
-            }
-            throw e;
-        }
     }
 }

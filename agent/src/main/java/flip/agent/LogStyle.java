@@ -41,27 +41,19 @@ final class LogStyle extends Handler {
 
     /** Kind of event for each logger. What a driver or a job prints could push all others out. */
     private static final ImmutableMap<String, String> KINDS =
-            ImmutableMap.of(
-                    "flip.node",
-                    "cluster",
-                    "flip.votes",
-                    "vote",
-                    "flip.health",
-                    "health",
-                    "flip.moves",
-                    "move",
-                    "flip.scripts",
-                    "script",
-                    "flip.drivers",
-                    "driver",
-                    "flip.watch",
-                    "driver",
-                    "flip.agent.Agent",
-                    "agent",
-                    "flip.agent.AgentShutdown",
-                    "agent",
-                    "flip.agent.ConfigReload",
-                    "agent");
+            ImmutableMap.<String, String>builder()
+                    .put("flip.node", "cluster")
+                    .put("flip.votes", "vote")
+                    .put("flip.health", "health")
+                    .put("flip.moves", "move")
+                    .put("flip.scripts", "script")
+                    .put("flip.drivers", "driver")
+                    .put("flip.watch", "driver")
+                    .put("flip.agent.Agent", "agent")
+                    .put("flip.agent.AgentShutdown", "agent")
+                    .put("flip.agent.ConfigReload", "agent")
+                    .put("flip.orders", "order")
+                    .buildOrThrow();
 
     private static volatile Optional<EventFile> events = Optional.empty();
 

@@ -43,7 +43,6 @@ import org.slf4j.LoggerFactory;
  * out from here. No other code touches the node.
  */
 final class NodeLoop implements World {
-
     private static final Logger log = LoggerFactory.getLogger(NodeLoop.class);
 
     private final Node node;
@@ -59,6 +58,7 @@ final class NodeLoop implements World {
     private final HealthChecks health;
     private final Hooks hooks;
     private final MoveLog moves;
+    private final KeyMessages keyMessages;
     private final NodeTimer timer;
     private final ClockWatch clockWatch;
     private final World recorded;
@@ -110,6 +110,7 @@ final class NodeLoop implements World {
         NodeAccess access = nodeServices.access(settings.self(), this, moves::plan);
         this.health = new HealthChecks(access);
         this.hooks = new Hooks(access);
+        this.keyMessages = nodeServices.keyMessages(settings.self(), this::catalog, this::transmit);
         this.recorded = nodeServices.stepRecorder().recorded(this);
         this.disk =
                 new DiskWriter(
@@ -154,6 +155,9 @@ final class NodeLoop implements World {
                 () -> {
                     try {
                         Message message = Wire.decode(payload);
+                        if (endpoint.isEmpty() || keyMessages.take(message)) {
+                            return;
+                        }
                         if (way == PayloadReceiver.Way.DATAGRAM) {
                             // First, because the answer needs the address.
                             addresses.received(from, message);
@@ -164,6 +168,22 @@ final class NodeLoop implements World {
                         endpoint.ifPresent(bound -> bound.refused(from));
                     }
                 });
+    }
+
+    Moment now() {
+        return clock.now();
+    }
+
+    boolean isLeased() {
+        return node.leaseUntil().isAfter(clock.now());
+    }
+
+    NoticeLog notices() {
+        return notices;
+    }
+
+    KeyMessages keyMessages() {
+        return keyMessages;
     }
 
     /** Status of the node. Only on the event loop. */
@@ -232,14 +252,14 @@ final class NodeLoop implements World {
         driverAdapter.renew();
         watchAdapter.renew();
         moves.stepped();
-
         wake();
         return true;
     }
 
     /** Ends all leases if the clock has stood still while time went on. */
     private void compareClocks() {
-        if (clock.wallRanAhead(mostAhead())) {
+        long guardNanos = catalog.configuration().timing().guard().toNanos();
+        if (clock.wallRanAhead(Duration.ofNanos(guardNanos / 2))) {
             // This may be a copy of a virtual machine, or one that was reset.
             bound().renewSalt();
             step(new Event.ClockJumped());
@@ -281,7 +301,7 @@ final class NodeLoop implements World {
                 untold.clear();
             }
             if (!over) { // After the log, where a cause must come before its effect.
-                hooks.stepped(node.leaseUntil().isAfter(clock.now()), node.dueFences());
+                hooks.stepped(isLeased(), node.dueFences());
             }
         } catch (RuntimeException | Error e) {
             over = true;
@@ -309,8 +329,12 @@ final class NodeLoop implements World {
     @Override
     public void send(ServerId to, Message message) {
         addresses.sent(message);
-        // Without an address, it is lost, as on any network.
-        unsent.add(() -> addresses.of(to).ifPresent(at -> bound().send(at, Wire.encode(message))));
+        unsent.add(() -> transmit(to, message));
+    }
+
+    /** Without an address, a message is lost, as on any network. */
+    private void transmit(ServerId to, Message message) {
+        addresses.of(to).ifPresent(at -> bound().send(at, Wire.encode(message)));
     }
 
     @Override
@@ -377,10 +401,7 @@ final class NodeLoop implements World {
         nodeExit.complete(how);
     }
 
-    /**
-     * Takes the catalog of the view in force. The text of its configuration may arrive later than
-     * the view.
-     */
+    /** Takes the catalog of the view in force. Its text may arrive later than the view. */
     private void lookForCatalog() {
         if (!isInForce || !CatalogCache.isOf(view(), catalog)) {
             nodeServices.catalogs().inForce(view()).ifPresent(this::use);
@@ -396,11 +417,6 @@ final class NodeLoop implements World {
         watchAdapter.use(catalog);
         newAddresses.use(catalog);
         health.use(catalog);
-    }
-
-    /** Most by which the time of day may run ahead before all leases end. */
-    private Duration mostAhead() {
-        return Duration.ofNanos(catalog.configuration().timing().guard().toNanos() / 2);
     }
 
     /** Names who looks at the host after a failure or a new view. */

@@ -6,10 +6,13 @@ import flip.agent.dump.StepRecorder;
 import flip.agent.health.NodeAccess;
 import flip.agent.health.Plugins;
 import flip.agent.health.ProgramRunner;
+import flip.agent.orders.ClusterKeys;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogCache;
 import flip.systems.placement.Plan;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -22,6 +25,7 @@ import java.util.function.Supplier;
  * @param watch on the addresses that are held
  * @param programs for checks, hooks and jobs
  * @param plugins of this host
+ * @param keys of this server
  * @param stepRecorder of the node
  * @param broken gets the cause when an invariant is broken; does not return
  * @param agreed gets each catalog under which data may be held here
@@ -33,11 +37,17 @@ record NodeServices(
         AddressWatch watch,
         ProgramRunner programs,
         Plugins plugins,
+        ClusterKeys keys,
         StepRecorder stepRecorder,
         Consumer<Throwable> broken,
         Consumer<Catalog> agreed) {
     /** What checks and hooks need of one node. */
     NodeAccess access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
         return new NodeAccess(self, loop::execute, loop::tell, plans, programs, plugins);
+    }
+
+    KeyMessages keyMessages(
+            ServerId self, Supplier<Catalog> inForce, BiConsumer<ServerId, Message> send) {
+        return new KeyMessages(self, keys, () -> inForce.get().configuration().roster(), send);
     }
 }

@@ -6,13 +6,17 @@ import com.google.common.collect.ImmutableMap;
 import flip.agent.config.ConfigDifferences;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Remark;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,15 +32,30 @@ final class NoticeLog {
                     "flip.votes",
                     Notice.FitnessAgreed.class,
                     "flip.health",
+                    Notice.Revised.class,
+                    "flip.orders",
                     Notice.Assigned.class,
                     "flip.moves",
                     Notice.ScriptRan.class,
                     "flip.scripts");
 
+    private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> expected =
+            new HashMap<>();
     private String lastVote = "";
     private View lastView = View.NONE;
 
+    /** Names who waits for the end of a proposal. */
+    void expect(ConfigVersion proposed, CompletableFuture<Notice.ProposalEnded> ended) {
+        expected.values().removeIf(CompletableFuture::isDone);
+        expected.put(proposed, ended);
+    }
+
     void tell(Notice notice) {
+        if (notice instanceof Notice.ProposalEnded ended) {
+            Optional.ofNullable(expected.remove(ended.proposed()))
+                    .ifPresent(it -> it.complete(ended));
+            return; // The operator is told, and the log has each revision that comes into force.
+        }
         Logger log = LoggerFactory.getLogger(LOGGERS.getOrDefault(notice.getClass(), "flip.node"));
         if (notice.isWarning()) {
             log.warn("{}", sentence(notice));
@@ -96,10 +115,15 @@ final class NoticeLog {
             return out.server() + " leaves, before incarnation " + out.incarnation().number();
         }
         if (change instanceof Change.Admit admit) {
-            return admit.server() + " comes in with another data_dir";
+            return admit.server()
+                    + (admit.identity() == admit.formerIdentity()
+                            ? " becomes a voter"
+                            : admit.formerIdentity() == 0
+                                    ? " comes in"
+                                    : " comes in with another data_dir");
         }
         if (change instanceof Change.Configure configure) {
-            return "configuration " + configure.configVersion().version() + " comes into force";
+            return "revision " + configure.configVersion().version() + " comes into force";
         }
         if (change instanceof Change.Form) {
             return "the cluster is formed";

@@ -8,7 +8,6 @@ import flip.agent.disk.StateFileContent;
 import flip.agent.driver.AddressWatch;
 import flip.agent.dump.NodeStart;
 import flip.agent.health.Plugins;
-import flip.agent.net.KeyRing;
 import flip.agent.net.ListenAddress;
 import flip.agent.net.SealedEndpoint;
 import flip.membership.protocol.ClusterConfig;
@@ -102,9 +101,7 @@ final class RunningNode implements AutoCloseable {
         // Data that were acquired under an older catalog may still have to be released.
         nodeServices.catalogs().all().forEach(nodeServices.agreed());
         node = new NodeLoop(core, loop, clock, settings, addresses, file, nodeServices);
-        endpoint =
-                SealedEndpoint.bind(
-                        group, at, KeyRing.of(settings.keys().values()), node::received);
+        endpoint = SealedEndpoint.bind(group, at, nodeServices.keys().ring(), node::received);
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
         HostLook.Found before = HostLook.now(settings.catalog(), settings.self(), at.getAddress());

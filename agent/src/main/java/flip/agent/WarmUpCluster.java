@@ -21,6 +21,7 @@ import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.World;
 import flip.systems.catalog.CatalogReader;
+import flip.systems.placement.Draft;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -187,7 +188,7 @@ final class WarmUpCluster {
                     Optional.of(
                             new Node(
                                     id,
-                                    reader.read(CONFIGURATION),
+                                    Draft.first(reader.read(CONFIGURATION)),
                                     reader,
                                     persistentState,
                                     random.split(),

@@ -193,7 +193,9 @@ class AgentClusterTest {
         stop("flip3");
         start("flip3");
 
-        awaitHealthy("flip", "flip1", "flip2", "flip3");
+        awaitHealthy("flip", "flip1", "flip2");
+        await().atMost(BOUND).until(() -> report("flip3").quorum().have() == 3);
+        assertThat(report("flip3").problems()).anyMatch(it -> it.contains("was removed"));
     }
 
     /** Until then its messages have no effect. */
@@ -212,7 +214,7 @@ class AgentClusterTest {
     }
 
     @Test
-    void aFileWithAnotherQuorumIsRefusedAndTheNextIsAccepted() throws IOException {
+    void aFileWithAnotherQuorumComesIntoForce() throws IOException {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");
 
@@ -221,11 +223,9 @@ class AgentClusterTest {
                 file("flip"),
                 Files.readString(file("flip")).replace("\"quorum\": 2", "\"quorum\": 3"));
         running("flip").agent().reload();
-        write("flip1", 6, "\"192.168.0.1\", \"192.168.0.2\", \"192.168.0.3\"");
-        running("flip1").agent().reload();
 
-        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1", "flip1-192.168.0.3");
-        assertThat(report("flip").configurationVersion()).isEqualTo(6);
+        awaitHeld("flip1-192.168.0.1");
+        await().atMost(BOUND).until(() -> report("flip2").quorum().need() == 3);
     }
 
     /**

@@ -5,49 +5,62 @@ import static org.awaitility.Awaitility.await;
 
 import flip.agent.config.Settings;
 import flip.agent.disk.StateFile;
+import flip.agent.orders.Upkeep;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file that is read again while one node ends and the next one starts. */
 class ConfigReloadTest {
     private final OneNode one;
+    private Optional<Upkeep> upkeep = Optional.empty();
 
     ConfigReloadTest(@TempDir Path folder) {
         one = new OneNode(folder);
     }
 
+    private ConfigReload reload(Settings started) {
+        upkeep = Optional.of(one.desk(started).upkeep());
+        return new ConfigReload(one.file(), started, upkeep.orElseThrow());
+    }
+
+    @AfterEach
+    void end() {
+        upkeep.ifPresent(Upkeep::close);
+    }
+
     @Test
     void aFileReadWhileANodeEndsIsProposedByTheNext() throws Exception {
         Settings started = one.settings(1);
-        ConfigReload configReload = new ConfigReload(one.file(), started);
+        ConfigReload configReload = reload(started);
 
         one.live(
                 started,
                 running -> {
-                    configReload.attach(running);
+                    upkeep.orElseThrow().nodeStarted();
                     awaitVersion(running, 1);
                     assertThat(running.stopAndFinishDisk()).isTrue();
                     one.settings(2);
                     configReload.run();
                 });
-        assertNextProposes(2, started, configReload);
+        assertNextProposes(2, started);
     }
 
     /** The node leaves its cluster, and the next node knows nothing of its proposal. */
     @Test
     void aProposalOfANodeThatEndedIsMadeAgainByTheNext() throws Exception {
         Settings started = one.settings(1);
-        ConfigReload configReload = new ConfigReload(one.file(), started);
+        ConfigReload configReload = reload(started);
 
         one.live(
                 started,
                 running -> {
-                    configReload.attach(running);
+                    upkeep.orElseThrow().nodeStarted();
                     awaitVersion(running, 1);
                     one.settings(2);
                     configReload.run();
@@ -56,14 +69,14 @@ class ConfigReloadTest {
         try (StateFile file = StateFile.open(started.dataDir())) {
             file.setAside("this server starts anew in another cluster", Optional.empty());
         }
-        assertNextProposes(2, started, configReload);
+        assertNextProposes(2, started);
     }
 
     /** All servers would give up their addresses for it. */
     @Test
     void aFileWithAnInterfaceThatThisHostLacksIsRefused() throws Exception {
         Settings started = one.settings(1);
-        ConfigReload configReload = new ConfigReload(one.file(), started);
+        ConfigReload configReload = reload(started);
         String text =
                 """
                 {"version": 2, "id": "a", "key": "a key of sixteen or more",
@@ -73,18 +86,27 @@ class ConfigReloadTest {
                 """;
         Files.writeString(one.file(), text);
 
-        configReload.run();
-
-        assertThat(configReload.refusal().orElseThrow())
-                .contains("names the interface nosuch0, which this host does not have");
-    }
-
-    private void assertNextProposes(long version, Settings started, ConfigReload configReload)
-            throws Exception {
         one.live(
                 started,
                 running -> {
-                    configReload.attach(running);
+                    awaitVersion(running, 1);
+                    configReload.run();
+                    await().atMost(Duration.ofSeconds(OneNode.BOUND_SECONDS))
+                            .until(
+                                    () ->
+                                            configReload
+                                                    .problems()
+                                                    .toString()
+                                                    .contains(
+                                                            "names the interface nosuch0, which this host does not have"));
+                });
+    }
+
+    private void assertNextProposes(long version, Settings started) throws Exception {
+        one.live(
+                started,
+                running -> {
+                    upkeep.orElseThrow().nodeStarted();
                     awaitVersion(running, version);
                 });
 

@@ -12,6 +12,9 @@ import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
 import flip.agent.health.Plugins;
 import flip.agent.health.ProgramRunner;
+import flip.agent.orders.ClusterKeys;
+import flip.agent.orders.OrderDesk;
+import flip.agent.orders.ThisHost;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.ServerId;
@@ -43,6 +46,8 @@ final class OneNode {
     private final CatalogReader reader;
     private final int port;
     private Optional<CatalogCache> catalogs = Optional.empty();
+    private volatile Runnable agreedToo = () -> {};
+    private final NodeLink link = new NodeLink();
     private final StepRecorder stepRecorder = new StepRecorder();
     private final BlockingQueue<Throwable> broken = new LinkedBlockingQueue<>();
     private final BlockingQueue<Catalog> agreed = new LinkedBlockingQueue<>();
@@ -69,8 +74,22 @@ final class OneNode {
         return agreed;
     }
 
-    AgentAdminSource overview() {
-        return new AgentAdminSource(stepRecorder, List.of(), List::of);
+    AgentAdminSource overview() throws IOException {
+        return new AgentAdminSource(link, desk(settings(1)), stepRecorder, List.of(), List::of);
+    }
+
+    /** The desk of an agent that began with these settings. */
+    OrderDesk desk(Settings settings) {
+        ProgramRunner programs =
+                new ProgramRunner(new ScriptFolders(List.of(folder)), settings, file());
+        OrderDesk desk =
+                new OrderDesk(
+                        file(),
+                        new ThisHost(settings, programs::find),
+                        link,
+                        new ClusterKeys(settings, link));
+        agreedToo = desk.upkeep()::wake;
+        return desk;
     }
 
     private CatalogCache catalogs(Settings settings) {
@@ -112,11 +131,16 @@ final class OneNode {
                             watch,
                             new ProgramRunner(scripts, settings, file()),
                             plugins,
+                            new ClusterKeys(settings, link),
                             stepRecorder,
                             broken::add,
-                            agreed::add);
+                            catalog -> {
+                                agreed.add(catalog);
+                                agreedToo.run();
+                            });
             try (RunningNode running =
                     new RunningNode(settings, file, group, clock, nodeServices)) {
+                link.attach(running);
                 what.accept(running);
             }
         } finally {

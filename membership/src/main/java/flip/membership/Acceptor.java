@@ -40,6 +40,9 @@ final class Acceptor {
         ImmutableList.Builder<Vote> answers = ImmutableList.builder();
         for (Change change : prepare.changes()) {
             Vote vote = votePolicy.of(now, change);
+            if (change instanceof Change.Configure && vote instanceof Vote.Agreed) {
+                self.knownConfigs().pin();
+            }
             answers.add(vote);
             effects.note(new Notice.Voted(round, change, vote));
         }

@@ -28,19 +28,22 @@ final class DueChanges {
 
     /**
      * Returns whether an accepted view must be proposed again, because it is not known to be chosen
-     * (R9).
+     * (R9). A stuck candidate needs a new view, too (R21).
      */
-    boolean isRepairDue() {
-        return self.rules().has(Rule.REPAIR_UNCHOSEN)
-                && self.stateTracker().current().accepted().epoch() > self.knownView().epoch();
+    boolean isRepairDue(Moment now) {
+        return self.knownConfigs().isCandidateStuck(now)
+                || (self.rules().has(Rule.REPAIR_UNCHOSEN)
+                        && self.stateTracker().current().accepted().epoch()
+                                > self.knownView().epoch());
     }
 
     /**
      * Returns whether this voter withholds grants from a server that is up, because it accepted a
-     * view that was not chosen, or was asked to (R8).
+     * view that was not chosen, or was asked to (R8). A stuck candidate binds it, too.
      */
-    boolean isBound() {
-        return self.stateTracker().current().accepted().epoch() > self.knownView().epoch()
+    boolean isBound(Moment now) {
+        return self.knownConfigs().isCandidateStuck(now)
+                || self.stateTracker().current().accepted().epoch() > self.knownView().epoch()
                 || self.knownView().serverStates().entrySet().stream()
                         .anyMatch(entry -> isProposedDown(entry.getKey(), entry.getValue()));
     }
@@ -78,7 +81,15 @@ final class DueChanges {
                 (ends ? generations : changes).add(change.get());
             }
         }
-        others(now, known, changes);
+        exclusions(known, changes);
+        self.knownConfigs()
+                .candidate(now)
+                .filter(candidate -> isAgreeable(now, known, candidate))
+                .ifPresent(
+                        candidate -> changes.add(new Change.Configure(candidate.configVersion())));
+        known.recoveryHistory()
+                .vacant()
+                .forEach(id -> seating(now, id).ifPresent(generations::add));
         changes.addAll(generations);
         return ImmutableList.copyOf(
                 changes.subList(0, Math.min(changes.size(), Message.Prepare.MOST_CHANGES)));
@@ -147,6 +158,14 @@ final class DueChanges {
                 : Optional.empty();
     }
 
+    /** Gives a vacant seat to a server that is in the cluster already. */
+    private Optional<Change> seating(Moment now, ServerId id) {
+        return self.knownView()
+                .stateOf(id)
+                .filter(it -> it.identity() != 0 && self.isReached(now, id, it.identity()))
+                .map(it -> new Change.Admit(id, it.identity(), it.identity()));
+    }
+
     /**
      * Returns whether a quorum says that it has a configuration. Voters without it cannot agree to
      * it.
@@ -159,13 +178,7 @@ final class DueChanges {
                                         && self.isReached(now, voter, identity)));
     }
 
-    private void others(Moment now, View known, List<Change> changes) {
-        ClusterConfig highest = self.knownConfigs().highest(known);
-        if (highest.version() > known.configVersion().version()
-                && known.hasRoomFor(highest.roster())
-                && isAgreeable(now, known, highest)) {
-            changes.add(new Change.Configure(highest.configVersion()));
-        }
+    private void exclusions(View known, List<Change> changes) {
         for (Exclusion exclusion : self.exclusionRequests().endedIn(known)) {
             changes.add(new Change.Include(exclusion));
         }

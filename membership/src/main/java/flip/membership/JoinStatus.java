@@ -134,7 +134,7 @@ final class JoinStatus {
     }
 
     private Optional<String> untilAdmitted(View known) {
-        Optional<String> unusable = self.knownConfigs().whyUnusable(known);
+        Optional<String> unusable = self.knownConfigs().whyUnusable(known, self.id());
         if (unusable.isPresent()) {
             return unusable;
         }

@@ -2,17 +2,22 @@ package flip.membership;
 
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Configurations on this server: its own file, the one in force, and one that may be agreed to
- * next. It also knows which versions this server cannot use. The number of texts is bounded.
+ * Configurations on this server: its own file, the one in force, and one candidate for the next
+ * view. It also knows which versions this server cannot use.
+ *
+ * <p>R21: a candidate counts only for the view on which it was offered. So it replaces exactly the
+ * configuration that its author saw, and the next view ends all rivals for good.
  */
 final class KnownConfigs {
     /**
@@ -21,19 +26,25 @@ final class KnownConfigs {
      */
     private static final int MOST_REFUSED = 8;
 
-    static final String OTHER_VOTERS =
-            "it has other voters, or another quorum, than the cluster, which cannot change while that runs";
+    /** Of two candidates, all servers prefer the same one. */
+    private static final Comparator<ConfigVersion> PREFERENCE =
+            Comparator.comparingLong(ConfigVersion::version)
+                    .thenComparingLong(ConfigVersion::digest);
 
     private final Function<String, ClusterConfig> reader;
     private final Set<ConfigVersion> refused = new LinkedHashSet<>();
     private ClusterConfig own;
     private ClusterConfig latest;
+    private Optional<ClusterConfig> candidate;
 
-    /** Own configuration, once the log was told that it can never come into force. */
-    private Optional<ClusterConfig> reportedAsUseless = Optional.empty();
+    /** Epoch of the view for which the candidate was offered. */
+    private long candidateEpoch;
 
-    /** Highest configuration from other servers, while it is above the one in force. */
-    private Optional<ClusterConfig> candidate = Optional.empty();
+    /** End of the time in which the candidate is offered and gets votes. */
+    private Moment candidateUntil = Moment.NEVER;
+
+    /** Whether this voter may have agreed to the candidate. It then keeps the text (I14). */
+    private boolean isPinned = true;
 
     /**
      * Loads the configurations of a server that starts.
@@ -48,32 +59,25 @@ final class KnownConfigs {
             Optional<PersistentState> persistentState) {
         this.reader = reader;
         own = file;
+        View known = persistentState.map(PersistentState::knownView).orElse(View.NONE);
+        // Before a cluster is formed, another file replaces the remembered text, unless it is
+        // older.
         latest =
                 persistentState
                         .map(PersistentState::configurationText)
                         .filter(text -> !text.isEmpty())
                         .map(reader)
-                        .filter(it -> isFormed(persistentState) || it.version() > file.version())
+                        .filter(it -> known.isFormed() || !isOtherFile(it))
                         .orElse(file);
         candidate =
                 persistentState
                         .map(PersistentState::candidateText)
                         .filter(text -> !text.isEmpty())
                         .flatMap(this::readable);
+        candidateEpoch = known.epoch();
     }
 
-    /**
-     * Returns whether the state belongs to a cluster. Before that, a newer file replaces the
-     * remembered text.
-     */
-    private static boolean isFormed(Optional<PersistentState> persistentState) {
-        return persistentState.filter(it -> it.knownView().isFormed()).isPresent();
-    }
-
-    /**
-     * Reads a remembered text. Another version of flip may have written it. Then a server that can
-     * use it will offer it again.
-     */
+    /** Reads a remembered text. Another version of flip may have written it. */
     private Optional<ClusterConfig> readable(String text) {
         try {
             return Optional.of(reader.apply(text));
@@ -82,16 +86,26 @@ final class KnownConfigs {
         }
     }
 
+    private boolean isOtherFile(ClusterConfig than) {
+        return own.file().version() >= than.file().version() && !own.file().equals(than.file());
+    }
+
     /** Configuration that the view puts in force; before a cluster is formed, that of the file. */
     Optional<ClusterConfig> inForce(View known) {
         return known.isFormed() ? find(known.configVersion()) : Optional.of(latest);
     }
 
     /**
-     * Configuration with which this server would form a cluster: the one that was read here last.
+     * Configuration with which this server would form a cluster: the one in force, with its orders,
+     * unless the own file is newer.
      */
     ClusterConfig forFormation(View known) {
-        return known.isFormed() ? own : latest;
+        return known.isFormed() && own.file().version() > latest.file().version() ? own : latest;
+    }
+
+    /** Version of the own file. */
+    long fileVersion() {
+        return own.file().version();
     }
 
     /**
@@ -102,57 +116,35 @@ final class KnownConfigs {
         return latest;
     }
 
-    /**
-     * Takes a new known view. Its configuration is in force from now on, and lower ones are
-     * forgotten.
-     */
+    /** Takes a new known view. Its configuration is in force from now on. */
     void learned(View known) {
         inForce(known).ifPresent(found -> latest = found);
-        candidate =
-                candidate.filter(
-                        it ->
-                                it.version() > known.configVersion().version()
-                                        && known.hasVotersOf(it));
+        candidate = candidate.filter(it -> candidateEpoch == known.epoch());
     }
 
-    /** Returns whether this server's own file has the view's version and another content. */
-    boolean isContradicted(View known) {
-        return known.isFormed()
-                && own.version() == known.configVersion().version()
-                && own.digest() != known.configVersion().digest()
-                && inForce(known).isEmpty();
-    }
-
-    /**
-     * Returns whether this server's own file is not in force, and is not older either. A lower
-     * version is: other servers got the present one from the cluster.
-     */
+    /** Returns whether this server's own file is not in force, and is not older either. */
     boolean isFileIgnored(View known) {
-        return known.isFormed()
-                && own.version() >= known.configVersion().version()
-                && !own.configVersion().equals(known.configVersion());
+        return known.isFormed() && inForce(known).filter(this::isOtherFile).isPresent();
     }
 
     /** Returns whether this server cannot use the configuration in force, however long it waits. */
     boolean isUnusable(View known) {
-        return whyUnusable(known).isPresent();
+        return inForce(known).isEmpty() && isRefused(known.configVersion());
     }
 
-    /** Reason for that, and a remedy; empty while the configuration is usable. */
-    Optional<String> whyUnusable(View known) {
-        if (inForce(known).isPresent()) {
-            return Optional.empty();
+    /**
+     * Reason why a server can hold nothing under the configuration in force, and a remedy. A
+     * removed server must go out: others may not know its address, and would wait for its releases
+     * for ever.
+     */
+    Optional<String> whyUnusable(View known, ServerId server) {
+        if (inForce(known).filter(it -> it.roster().find(server).isEmpty()).isPresent()) {
+            return Optional.of("this server was removed from the configuration: stop its agent");
         }
-        String which = "the cluster's configuration of version " + known.configVersion().version();
-        if (isContradicted(known)) {
-            return Optional.of(
-                    which
-                            + " differs from the one of that version here: make them equal, or give the newer"
-                            + " one a higher version");
-        }
-        return isRefused(known.configVersion())
+        return isUnusable(known)
                 ? Optional.of(
-                        which
+                        "the cluster's configuration of version "
+                                + known.configVersion().version()
                                 + " cannot be used here: run the version of flip that it was written for")
                 : Optional.empty();
     }
@@ -169,74 +161,78 @@ final class KnownConfigs {
         return refused.contains(configVersion);
     }
 
-    /** Text of the configuration that may be agreed to next; empty when there is none. */
-    String candidateText(View known) {
-        ClusterConfig highest = highest(known);
-        return known.isFormed() && highest.version() > known.configVersion().version()
-                ? highest.text()
-                : "";
+    /** Text of the candidate; empty when there is none. */
+    String candidateText() {
+        return candidate.map(ClusterConfig::text).orElse("");
     }
 
-    /** Highest configuration that may be agreed to, or is in force. */
-    ClusterConfig highest(View known) {
-        ClusterConfig highest = latest;
-        for (ClusterConfig each : all()) {
-            if (each.version() > highest.version()
-                    && (!known.isFormed() || known.hasVotersOf(each))) {
-                highest = each;
-            }
-        }
-        return highest;
+    /** Candidate that may get votes now. */
+    Optional<ClusterConfig> candidate(Moment now) {
+        return now.isBefore(candidateUntil) ? candidate : Optional.empty();
+    }
+
+    /** Returns whether a candidate had its time in vain. Only a new view ends it for good. */
+    boolean isCandidateStuck(Moment now) {
+        return candidate.isPresent() && !now.isBefore(candidateUntil);
     }
 
     /**
-     * Configuration that this server offers to others. Before a cluster is formed, this is the one
-     * for the formation.
+     * Version that a header names: the candidate, or else the one in force. While the disk lacks
+     * that text, it names none. Others would take any newer text for a candidate.
      */
-    ClusterConfig toOffer(View known) {
-        return known.isFormed() ? highest(known) : latest;
+    ConfigVersion toOffer(Moment now, PersistentState durable) {
+        View view = durable.knownView();
+        if (view.epoch() == candidateEpoch && candidate(now).isPresent()) {
+            return candidate.orElseThrow().configVersion();
+        }
+        boolean isKept =
+                latest.configVersion().equals(view.configVersion())
+                        && latest.text().equals(durable.configurationText());
+        return isKept || !view.isFormed() ? latest.configVersion() : View.NONE.configVersion();
     }
 
-    /**
-     * Warns once when this server's own newer configuration can never come into force: it has other
-     * voters, or another quorum, than the cluster.
-     */
-    void warnOfUselessConfig(View known, Effects effects) {
-        boolean isUseless =
-                known.isFormed()
-                        && own.version() > known.configVersion().version()
-                        && !known.hasVotersOf(own);
-        if (isUseless && !reportedAsUseless.equals(Optional.of(own))) {
-            effects.warn(
-                    "version "
-                            + own.version()
-                            + " of the configuration, which is here, is not proposed: "
-                            + OTHER_VOTERS);
+    /** Returns whether this server would take that version as its candidate for the known view. */
+    boolean wants(Moment now, ConfigVersion offered, View known) {
+        if (!known.isFormed() || offered.version() <= known.configVersion().version()) {
+            return false;
         }
-        reportedAsUseless = isUseless ? Optional.of(own) : Optional.empty();
+        if (candidate.isEmpty()) {
+            return true;
+        }
+        int preference = PREFERENCE.compare(offered, candidate.get().configVersion());
+        return !isPinned && (preference > 0 || (preference < 0 && isCandidateStuck(now)));
     }
 
-    /** Configuration here with the same version and another content. */
-    Optional<ClusterConfig> differing(ConfigVersion configVersion) {
-        if (find(configVersion).isPresent()) {
-            return Optional.empty();
-        }
-        return Arrays.stream(all())
-                .filter(it -> it.version() == configVersion.version())
-                .findFirst();
+    /** Takes a candidate that this server {@link #wants}. */
+    void takeCandidate(ClusterConfig configuration, View known, Moment until) {
+        candidate = Optional.of(configuration);
+        candidateEpoch = known.epoch();
+        candidateUntil = until;
+        isPinned = false;
+    }
+
+    /** Notes a vote for the candidate. */
+    void pin() {
+        isPinned = true;
+    }
+
+    /** Takes the text that the known view puts in force. */
+    void takeInForce(ClusterConfig configuration) {
+        latest = configuration;
+    }
+
+    /** Takes the file that an operator had read here. It proposes nothing. */
+    void takeFile(ClusterConfig configuration) {
+        own = configuration;
     }
 
     Optional<ClusterConfig> find(ConfigVersion configVersion) {
-        for (ClusterConfig each : all()) {
+        for (ClusterConfig each : new ClusterConfig[] {latest, own, candidate.orElse(latest)}) {
             if (each.configVersion().equals(configVersion)) {
                 return Optional.of(each);
             }
         }
         return Optional.empty();
-    }
-
-    private ClusterConfig[] all() {
-        return new ClusterConfig[] {own, latest, candidate.orElse(latest)};
     }
 
     /**
@@ -246,54 +242,5 @@ final class KnownConfigs {
      */
     ClusterConfig read(String text) {
         return reader.apply(text);
-    }
-
-    /**
-     * Takes a configuration from another server.
-     *
-     * @return whether it was taken. The one in force is taken unless this server's own contradicts
-     *     it. Others are taken only if they are above it, and above all earlier offers.
-     */
-    boolean offered(ClusterConfig configuration, View known) {
-        if (find(configuration.configVersion()).isPresent()) {
-            return false;
-        }
-        if (isInForce(configuration, known)) {
-            boolean taken = !isContradicted(known);
-            latest = taken ? configuration : latest;
-            return taken;
-        }
-        boolean taken =
-                isAbove(configuration, known)
-                        && configuration.version() != own.version()
-                        && candidate.stream()
-                                .noneMatch(it -> it.version() >= configuration.version());
-        candidate = taken ? Optional.of(configuration) : candidate;
-        return taken;
-    }
-
-    /**
-     * Takes a configuration that an operator had read here.
-     *
-     * @return whether it is new here, and in force or above that
-     */
-    boolean readHere(ClusterConfig configuration, View known) {
-        boolean inForce = isInForce(configuration, known);
-        if (!inForce && !isAbove(configuration, known)) {
-            return false;
-        }
-        boolean news = find(configuration.configVersion()).isEmpty();
-        own = configuration;
-        latest = inForce ? configuration : latest;
-        return news;
-    }
-
-    private static boolean isInForce(ClusterConfig configuration, View known) {
-        return known.isFormed() && configuration.configVersion().equals(known.configVersion());
-    }
-
-    private boolean isAbove(ClusterConfig configuration, View known) {
-        long inForce = known.isFormed() ? known.configVersion().version() : latest.version();
-        return configuration.version() > inForce;
     }
 }

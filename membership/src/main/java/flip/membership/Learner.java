@@ -126,8 +126,10 @@ final class Learner {
         boolean own =
                 serverState != null
                         && serverState.identity() == self.stateTracker().current().identity();
-        // A recovered cluster may have fewer voters than the quorum of the file.
-        boolean met = view.recoveryHistory().isRecovered() && self.isQuorumActing(now, view, 0);
+        // A cluster with vacant seats may have fewer voters than the quorum of the file.
+        boolean met =
+                (view.isRecovered() || view.isVacant(self.id()))
+                        && self.isQuorumActing(now, view, 0);
         return own || met || self.isQuorumIn(now, view.clusterId());
     }
 

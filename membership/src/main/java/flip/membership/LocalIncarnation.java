@@ -90,9 +90,9 @@ final class LocalIncarnation {
     Wants wants() {
         View known = self.knownView();
         boolean serves =
-                known.isUp(self.id(), incarnation())
-                        ? !self.knownConfigs().isUnusable(known)
-                        : self.knownConfigs().inForce(known).isPresent();
+                self.knownConfigs().whyUnusable(known, self.id()).isEmpty()
+                        && (known.isUp(self.id(), incarnation())
+                                || self.knownConfigs().inForce(known).isPresent());
         return mature && !leaving && serves ? Wants.UP : Wants.OUT;
     }
 
@@ -189,7 +189,7 @@ final class LocalIncarnation {
             return Optional.of("a quorum may have agreed that this server is down");
         }
         return self.knownView().isUp(self.id(), incarnation())
-                ? self.knownConfigs().whyUnusable(self.knownView())
+                ? self.knownConfigs().whyUnusable(self.knownView(), self.id())
                 : Optional.empty();
     }
 

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ServerId;
@@ -102,7 +103,17 @@ record LocalServer(
                 view.isFormed()
                         ? knownConfigs.inForce(view).map(ClusterConfig::text).orElse(before)
                         : before,
-                knownConfigs.candidateText(view));
+                knownConfigs.candidateText());
+    }
+
+    /**
+     * R21: returns whether a header offers a better candidate for the very view that is known here.
+     */
+    boolean isCandidateWanted(Moment now, Header header) {
+        View known = knownView();
+        return header.clusterId() == known.clusterId()
+                && header.epoch() == known.epoch()
+                && knownConfigs.wants(now, header.configVersion(), known);
     }
 
     /** Returns whether this server votes in the present generation. */

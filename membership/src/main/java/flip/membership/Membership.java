@@ -37,6 +37,7 @@ public final class Membership {
     private final MessageReceiver receiver;
     private final MessageDispatcher dispatcher;
     private final RecoveryProtocol recoveryProtocol;
+    private final ConfigExchange configExchange;
     private final ClusterSwitch clusterSwitch;
     private final ViewLag viewLag;
     private final PauseDetector pauseDetector;
@@ -93,6 +94,7 @@ public final class Membership {
         recoveryProtocol = new RecoveryProtocol(self);
         clusterSwitch = new ClusterSwitch(self, local, foreignViews, recoveryProtocol);
         acceptor = new Acceptor(self, votePolicy);
+        configExchange = new ConfigExchange(self, prober);
         dispatcher =
                 new MessageDispatcher(
                         self,
@@ -103,7 +105,8 @@ public final class Membership {
                         learner,
                         receiver,
                         prober,
-                        recoveryProtocol);
+                        recoveryProtocol,
+                        configExchange);
         self.members().add(file.roster().ids());
         self.members().add(self.knownConfigs().latest().roster().ids());
         self.members().add(self.knownView().serverStates().keySet());
@@ -143,7 +146,6 @@ public final class Membership {
             self.exclusionRequests().forget(now, self.longestBinding().plus(self.longestBinding()));
             dispatcher.repeatExclusions(effects);
             recoveryProtocol.tick(now, effects);
-            self.knownConfigs().warnOfUselessConfig(self.knownView(), effects);
             joinStatus.update(now, effects);
         }
         prober.repeat(now, effects);
@@ -239,10 +241,7 @@ public final class Membership {
         return finish(now, effects);
     }
 
-    /**
-     * Makes the last will: a message to each server, to be sent when this server is gone and holds
-     * nothing. The result is empty while no incarnation is reserved for it, or no server needs it.
-     */
+    /** Makes the last will (R16). Empty while no incarnation is reserved, or nobody needs it. */
     public ImmutableSortedMap<ServerId, Message> lastWill(Moment now) {
         return local.issueLastWill()
                 .map(named -> prober.lastWill(now, named))
@@ -275,9 +274,19 @@ public final class Membership {
         return finish(now, effects);
     }
 
-    /** Takes a configuration that an operator had read here. */
-    public List<Effect> offered(Moment now, ClusterConfig configuration) {
-        return step(now, effects -> dispatcher.configurationRead(now, configuration, effects));
+    /** Takes the file that an operator had read here. A recovery may need it. */
+    public void fileRead(ClusterConfig file) {
+        self.knownConfigs().takeFile(file);
+    }
+
+    /** Proposes a configuration that was made from the one of version {@code base}. */
+    public List<Effect> propose(Moment now, ClusterConfig next, long base) {
+        return step(now, effects -> configExchange.propose(now, next, base, effects));
+    }
+
+    /** Reason why that configuration would be refused now; empty when there is none. */
+    public Optional<String> whyNotPropose(Moment now, ClusterConfig next) {
+        return configExchange.whyNot(now, next);
     }
 
     /** Begins a recovery without the voters that an operator calls lost for good. */
@@ -344,6 +353,7 @@ public final class Membership {
         local.update(effects);
         viewLag.update(now, effects);
         clusterSwitch.update(now, effects);
+        configExchange.update(now, effects);
         proposer.advance(now, effects);
         local.leaseHolder().look(now, local.incarnation(), effects);
         if (local.mayDepart(now)) {

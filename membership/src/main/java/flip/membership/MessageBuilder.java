@@ -1,7 +1,6 @@
 package flip.membership;
 
 import com.google.common.collect.ImmutableSet;
-import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -39,7 +38,6 @@ final class MessageBuilder {
                             + durable.sequenceLimit());
         }
         View view = durable.knownView();
-        ClusterConfig offer = self.knownConfigs().toOffer(durable.knownView());
         // The answer to a first ping proves to its sender that this server heard it.
         long echo =
                 body instanceof Message.Ack ack
@@ -58,7 +56,7 @@ final class MessageBuilder {
                         view.generation(),
                         view.epoch(),
                         active ? Math.max(0, local.settled()) : 0,
-                        offer.configVersion(),
+                        self.knownConfigs().toOffer(now, durable),
                         local.wants(),
                         active && now.isBefore(local.leaseUntil()),
                         problems.latest()),

@@ -2,8 +2,6 @@ package flip.membership;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
-import flip.membership.protocol.ClusterConfig;
-import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
@@ -31,6 +29,7 @@ final class MessageDispatcher {
     private final MessageReceiver receiver;
     private final Prober prober;
     private final RecoveryProtocol recoveryProtocol;
+    private final ConfigExchange configExchange;
 
     MessageDispatcher(
             LocalServer self,
@@ -41,7 +40,8 @@ final class MessageDispatcher {
             Learner learner,
             MessageReceiver receiver,
             Prober prober,
-            RecoveryProtocol recoveryProtocol) {
+            RecoveryProtocol recoveryProtocol,
+            ConfigExchange configExchange) {
         this.self = self;
         this.local = local;
         this.leaseGrantor = leaseGrantor;
@@ -51,6 +51,7 @@ final class MessageDispatcher {
         this.receiver = receiver;
         this.prober = prober;
         this.recoveryProtocol = recoveryProtocol;
+        this.configExchange = configExchange;
     }
 
     /**
@@ -100,9 +101,7 @@ final class MessageDispatcher {
             self.members()
                     .find(from)
                     .flatMap(member -> member.takeAnswer(offered.configVersion()))
-                    .ifPresent(
-                            configVersion ->
-                                    offered(now, from, configVersion, offered.text(), effects));
+                    .ifPresent(asked -> configExchange.offered(now, header, offered, effects));
         } else if (body instanceof Message.ExclusionRequest request) {
             Incarnation incarnation = new Incarnation(header.identity(), request.incarnation());
             if (ExclusionRequests.isLiving(self.knownView(), from, incarnation)) {
@@ -258,92 +257,6 @@ final class MessageDispatcher {
                             });
         }
         return found;
-    }
-
-    private void offered(
-            Moment now, ServerId from, ConfigVersion configVersion, String text, Effects effects) {
-        KnownConfigs knownConfigs = self.knownConfigs();
-        ClusterConfig read;
-        try {
-            read = usable(configVersion, text);
-        } catch (IllegalArgumentException wrong) {
-            if (!knownConfigs.isRefused(configVersion)) {
-                knownConfigs.refused(configVersion);
-                effects.warn(
-                        "version "
-                                + configVersion.version()
-                                + " of the configuration, which "
-                                + from
-                                + " offers, is refused and not asked for again: "
-                                + wrong.getMessage());
-            }
-            return;
-        }
-        knownConfigs
-                .differing(configVersion)
-                .ifPresent(
-                        here ->
-                                effects.note(
-                                        new Notice.ConfigDiffers(
-                                                self.id(),
-                                                from,
-                                                here.version(),
-                                                here.text(),
-                                                text)));
-        if (knownConfigs.offered(read, self.knownView())) {
-            configurationTaken(now, read, effects);
-        }
-    }
-
-    /** Reads a configuration text, if this version of flip understands all of it. */
-    private ClusterConfig usable(ConfigVersion configVersion, String text) {
-        ClusterConfig read = self.knownConfigs().read(text);
-        View known = self.knownView();
-        if (!read.configVersion().equals(configVersion)) {
-            throw new IllegalArgumentException(
-                    "this version of flip does not know all that is in it");
-        }
-        if (known.isFormed()
-                && !configVersion.equals(known.configVersion())
-                && !known.hasVotersOf(read)) {
-            throw new IllegalArgumentException(KnownConfigs.OTHER_VOTERS);
-        }
-        return read;
-    }
-
-    private void configurationTaken(Moment now, ClusterConfig taken, Effects effects) {
-        self.members().add(taken.roster().ids());
-        if (self.knownView().isFormed() && !self.knownView().hasRoomFor(taken.roster())) {
-            effects.warn(
-                    "the configuration of version "
-                            + taken.version()
-                            + " is not put in force: with its new servers more than "
-                            + View.MOST_SERVERS
-                            + " would have been configured since the cluster was formed; give new servers"
-                            + " the ids of servers that are gone");
-        }
-        boolean awaited =
-                self.knownView().isFormed()
-                        && self.knownConfigs()
-                                .inForce(self.knownView())
-                                .filter(taken::equals)
-                                .isPresent();
-        if (awaited) {
-            self.knownConfigs().learned(self.knownView());
-            effects.add(new Effect.Install(self.stateTracker().durable().knownView()));
-        }
-        self.rememberConfigurations(self.knownView());
-        prober.tell(now, effects); // A quorum must hear which servers have the configuration.
-    }
-
-    /**
-     * Takes a configuration that an operator had read here: one with a higher version, or the one
-     * in force.
-     */
-    void configurationRead(Moment now, ClusterConfig configuration, Effects effects) {
-        if (self.knownConfigs().readHere(configuration, self.knownView())) {
-            configurationTaken(now, configuration, effects);
-        }
     }
 
     /** Grants a lease to this server itself, if it is a voter and may. */

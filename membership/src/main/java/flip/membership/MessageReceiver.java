@@ -180,7 +180,7 @@ final class MessageReceiver {
                 && member.viewRequests().tryPass(now, self.roundTripBound())) {
             effects.send(member.id(), new Message.ViewWanted());
         }
-        missingConfig(member, header)
+        missingConfig(now, member, header)
                 .filter(
                         configVersion ->
                                 member.configRequests().tryPass(now, self.roundTripBound()))
@@ -193,19 +193,20 @@ final class MessageReceiver {
     }
 
     /** Configuration that the sender has and this server lacks. */
-    private Optional<ConfigVersion> missingConfig(Member member, Header header) {
+    private Optional<ConfigVersion> missingConfig(Moment now, Member member, Header header) {
         View known = self.knownView();
         if (header.clusterId() != known.clusterId()) {
             return Optional.empty(); // Versions of two clusters have nothing to do with each other.
         }
         KnownConfigs knownConfigs = self.knownConfigs();
         ConfigVersion offered = header.configVersion();
-        boolean newer =
-                offered.version() > knownConfigs.highest(known).version()
-                        && knownConfigs.find(offered).isEmpty();
-        if ((newer || knownConfigs.differing(offered).isPresent())
-                && !knownConfigs.isRefused(offered)
-                && !member.hasSent(offered)) {
+        // Before a formation, the log names the keys in which two files differ.
+        boolean differs =
+                !known.isFormed()
+                        && offered.version() == knownConfigs.latest().version()
+                        && offered.digest() != knownConfigs.latest().digest()
+                        && !member.hasSent(offered);
+        if ((differs || self.isCandidateWanted(now, header)) && !knownConfigs.isRefused(offered)) {
             return Optional.of(offered);
         }
         // A server that knows the view may have the configuration in force, even if it offers a

@@ -2,6 +2,7 @@ package flip.membership;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Change;
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
@@ -191,6 +192,55 @@ public sealed interface Notice {
         @Override
         public boolean isWarning() {
             return true;
+        }
+    }
+
+    /**
+     * The proposal of a configuration has ended.
+     *
+     * @param reason why it was refused, or why the outcome is not known; else empty
+     */
+    record ProposalEnded(ConfigVersion proposed, Outcome outcome, String reason) implements Notice {
+        /** What has become of a proposal. */
+        public enum Outcome {
+            /** It is in force, and on the disks of a quorum. */
+            CONFIRMED,
+            /** It was offered to nobody. */
+            REFUSED,
+            /** Another change came first. This one never comes into force. */
+            OVERTAKEN,
+            /** A quorum may have accepted it. It gets no new votes after some seconds. */
+            UNKNOWN
+        }
+
+        @Override
+        public String sentence() {
+            return "the proposal of revision "
+                    + proposed.version()
+                    + " has ended: "
+                    + outcome
+                    + (reason.isEmpty() ? "" : ", " + reason);
+        }
+    }
+
+    /**
+     * Another revision of the document takes effect on this server.
+     *
+     * @param change what has changed, and who did it
+     */
+    record Revised(long revision, String change, boolean isPaused) implements Notice {
+        @Override
+        public String sentence() {
+            return "revision "
+                    + revision
+                    + ": "
+                    + change
+                    + (isPaused ? "; nothing fails over until `flip resume`" : "");
+        }
+
+        @Override
+        public boolean isWarning() {
+            return isPaused;
         }
     }
 

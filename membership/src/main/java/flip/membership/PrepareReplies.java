@@ -68,10 +68,11 @@ final class PrepareReplies {
         return ImmutableSortedMap.copyOf(Maps.transformValues(answers, Answer::identity));
     }
 
-    /** Returns the number of voters that agree to a change. */
-    int votes(int change) {
+    /** Returns the number of voters that agree to a change, and know that epoch. */
+    int votes(int change, long leastEpoch) {
         return (int)
                 answers.values().stream()
+                        .filter(answer -> answer.promised().knownView().epoch() >= leastEpoch)
                         .filter(answer -> answer.opinion(change) instanceof Vote.Agreed)
                         .count();
     }

@@ -147,7 +147,7 @@ final class Proposer {
         ImmutableList<Change> agreed = agreedHere(now);
         wakeAt = Moment.earlier(proposalBackoff.wakeAt(now), nextLocalAgreementAt);
         boolean repair =
-                dueChanges.isRepairDue()
+                dueChanges.isRepairDue(now)
                         && self.isVoter()
                         && !now.isBefore(proposalBackoff.untilRepair());
         if (agreed.isEmpty() && !repair) {
@@ -249,7 +249,7 @@ final class Proposer {
             return;
         }
         if (agreed.isEmpty()
-                && dueChanges.isBound()
+                && dueChanges.isBound(now)
                 && self.rules().has(Rule.UNCHOSEN_DOWN_IS_UNDONE)) {
             // R9: this voter withholds grants because of a view that was not chosen, and too few
             // agree to that view by now. A view without changes frees all voters that do so.
@@ -292,7 +292,9 @@ final class Proposer {
     }
 
     private int votes(Change change) {
-        return replies.votes(changes.indexOf(change));
+        // R21: a voter that knows an older view voted on a candidate for that one.
+        long leastEpoch = change instanceof Change.Configure ? self.knownView().epoch() : 0;
+        return replies.votes(changes.indexOf(change), leastEpoch);
     }
 
     private boolean allAnswered(Moment now) {

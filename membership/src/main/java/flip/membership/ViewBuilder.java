@@ -80,7 +80,9 @@ final class ViewBuilder {
                 recovery.isNone()
                         ? RecoveryHistory.NONE
                         : new RecoveryHistory(recovery.formerClusterIds(), recovery.lost())
-                                .within(configuration.roster().voters());
+                                .withVacant(
+                                        Sets.intersection(
+                                                recovery.lost(), configuration.roster().voters()));
         return new View(
                 1 + random.nextLong(Long.MAX_VALUE - 1),
                 1,
@@ -124,6 +126,7 @@ final class ViewBuilder {
                     .find(configure.configVersion())
                     .filter(found -> found.version() > configVersion.version())
                     .filter(found -> base.hasRoomFor(found.roster()))
+                    .filter(found -> made.isEmpty() || !base.endsGeneration(found))
                     .map(this::configure)
                     .isPresent();
         } else if (change instanceof Change.Exclude exclude) {
@@ -148,15 +151,10 @@ final class ViewBuilder {
     private boolean admit(Change.Admit admit, KnownConfigs knownConfigs) {
         ServerState serverState = serverStates.get(admit.server());
         boolean seat = base.isVoterOrVacant(admit.server());
-        boolean fits =
-                serverState != null
-                        && serverState.identity() == admit.formerIdentity()
-                        && serverState.state() != ServerState.State.UP
-                        && (made.isEmpty() || !seat);
-        if (!fits || serverState == null) {
+        if (serverState == null || !view().fits(admit) || (seat && !made.isEmpty())) {
             return false;
         }
-        if (recoveryHistory.vacant().contains(admit.server())) {
+        if (base.isVacant(admit.server())) {
             Optional<ClusterConfig> found = knownConfigs.inForce(base);
             if (found.isEmpty()) {
                 return false;
@@ -166,7 +164,10 @@ final class ViewBuilder {
         }
         serverStates.put(
                 admit.server(),
-                new ServerState(new Incarnation(admit.identity(), 0), ServerState.State.OUT, seat));
+                admit.identity() == admit.formerIdentity()
+                        ? new ServerState(serverState.incarnation(), serverState.state(), seat)
+                        : new ServerState(
+                                new Incarnation(admit.identity(), 0), ServerState.State.OUT, seat));
         if (seat && rules.has(Rule.VOTERS_CHANGE_BY_GENERATION)) {
             generation++;
         }
@@ -176,7 +177,17 @@ final class ViewBuilder {
     private ClusterConfig configure(ClusterConfig configuration) {
         configVersion = configuration.configVersion();
         longestBinding = Comparators.max(longestBinding, configuration.timing().longestBinding());
-        recoveryHistory = recoveryHistory.within(configuration.roster().voters());
+        ImmutableSortedSet<ServerId> staying = base.votersUnder(configuration);
+        recoveryHistory =
+                recoveryHistory.withVacant(
+                        Sets.difference(configuration.roster().voters(), staying));
+        if (base.endsGeneration(configuration)) {
+            serverStates.replaceAll(
+                    (id, was) ->
+                            new ServerState(was.incarnation(), was.state(), staying.contains(id)));
+            quorum = configuration.quorumOf(staying.size());
+            generation += rules.has(Rule.VOTERS_CHANGE_BY_GENERATION) ? 1 : 0;
+        }
         for (Server server : configuration.roster().servers()) {
             // A new server gets its vote in a later generation. A removed one stays until it is
             // down or out.

@@ -1,5 +1,6 @@
 package flip.membership;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Exclusion;
@@ -62,7 +63,7 @@ final class VotePolicy {
         } else if (change instanceof Change.Admit admit) {
             return admit(now, admit);
         } else if (change instanceof Change.Configure configure) {
-            return configure(configure);
+            return configure(now, configure);
         } else if (change instanceof Change.Exclude exclude) {
             return wants(exclude.exclusion()).orElse(false) ? AGREED : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Include include) {
@@ -153,9 +154,7 @@ final class VotePolicy {
 
     private Vote admit(Moment now, Change.Admit admit) {
         ServerState serverState = self.knownView().serverStates().get(admit.server());
-        if (serverState == null
-                || serverState.identity() != admit.formerIdentity()
-                || serverState.state() == ServerState.State.UP) {
+        if (serverState == null || !self.knownView().fits(admit)) {
             return opposed(Reason.NOT_FITTING);
         }
         MemberIdentity memberIdentity = self.members().identity(admit.server(), admit.identity());
@@ -163,7 +162,7 @@ final class VotePolicy {
                 || !self.isReached(now, admit.server(), admit.identity())) {
             return opposed(Reason.NOT_REACHED);
         }
-        if (admit.formerIdentity() != 0) {
+        if (admit.formerIdentity() != 0 && admit.formerIdentity() != admit.identity()) {
             MemberIdentity former = self.members().identity(admit.server(), admit.formerIdentity());
             Duration left = self.pingTimeout().minus(now.since(former.reachedAt()));
             if (!left.isNegative()) {
@@ -205,15 +204,37 @@ final class VotePolicy {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    private Vote configure(Change.Configure configure) {
-        Optional<ClusterConfig> found = self.knownConfigs().find(configure.configVersion());
-        if (configure.configVersion().version() <= self.knownView().configVersion().version()
-                || found.filter(self.knownView()::hasVotersOf).isEmpty()) {
+    private Vote configure(Moment now, Change.Configure configure) {
+        View known = self.knownView();
+        Optional<ClusterConfig> found =
+                self.knownConfigs()
+                        .candidate(now)
+                        .filter(it -> it.configVersion().equals(configure.configVersion()));
+        if (found.isEmpty()) {
             return opposed(Reason.CONFIGURATION);
         }
-        return self.knownView().hasRoomFor(found.get().roster())
+        if (!known.hasRoomFor(found.get().roster())) {
+            return opposed(Reason.NOT_FITTING);
+        }
+        return !known.endsGeneration(found.get()) || isQuorumLeft(now, found.get())
                 ? AGREED
-                : opposed(Reason.NOT_FITTING);
+                : opposed(Reason.NOT_REACHED);
+    }
+
+    /** Returns whether a quorum of the voters that stay is reached, and knows the newest view. */
+    private boolean isQuorumLeft(Moment now, ClusterConfig next) {
+        View known = self.knownView();
+        ImmutableSortedSet<ServerId> staying = known.votersUnder(next);
+        return staying.stream().filter(voter -> isAbreast(now, voter)).count()
+                >= next.quorumOf(staying.size());
+    }
+
+    private boolean isAbreast(Moment now, ServerId voter) {
+        ServerState state = self.knownView().stateOf(voter).orElseThrow();
+        return voter.equals(self.id())
+                || (self.isReached(now, voter, state.identity())
+                        && self.isUpToDate(
+                                state, self.members().identity(voter, state.identity())));
     }
 
     private Vote form(Moment now, Change.Form form) {

@@ -205,14 +205,16 @@ final class Conversation {
         return begun;
     }
 
-    /** Has a process read a configuration with another digest than the others have. */
+    /** Has a process propose a configuration with another digest than the others have. */
     void offers(String process, long version, long digest) {
         offers(process, Files.differing(configuration, version, digest));
     }
 
     void offers(String process, ClusterConfig offered) {
         texts.write(offered);
-        perform(process, get(process).offered(now, offered));
+        get(process).fileRead(offered);
+        long base = get(process).view().configVersion().version();
+        perform(process, get(process).propose(now, offered, base));
     }
 
     /** Has a process send a message to all others, whatever its state. */

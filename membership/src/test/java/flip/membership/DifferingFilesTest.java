@@ -89,20 +89,18 @@ class DifferingFilesTest {
     }
 
     @Test
-    void aServerWithADifferingFileIsReportedOnceAndStaysOut() {
+    void aServerWithADifferingFileTakesTheConfigurationInForce() {
         Conversation cluster = three();
         cluster.start("a", "b", "c").runFor(SECOND).crash("b").runFor(SECOND);
 
         cluster.loseDisk("b").file("b", file(1, 77)).start("b").runFor(SECOND.multipliedBy(5));
 
-        assertThat(cluster.view("a")).startsWith("a up, b ").doesNotContain("b up");
-        assertThat(differing(cluster))
-                .anyMatch(line -> line.contains("differs between b (here) and a"))
-                .hasSize(4);
+        assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
+        assertThat(cluster.get("b").configuration()).isEqualTo(cluster.get("a").configuration());
     }
 
     @Test
-    void aConfigurationWithoutAQuorumIsNotProposedWithoutEnd() {
+    void twoRivalsAreNotProposedWithoutEnd() {
         Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, 3, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         AtomicInteger prepares = prepares(cluster);
@@ -111,7 +109,7 @@ class DifferingFilesTest {
         cluster.offers("c", 2, 9);
         cluster.runFor(SECOND.multipliedBy(60));
 
-        assertThat(cluster.get("a").view().configVersion().version()).isEqualTo(1);
+        assertThat(cluster.get("a").view().configVersion().version()).isEqualTo(2);
         assertThat(prepares.get()).as("prepares in a minute").isLessThan(20);
     }
 }

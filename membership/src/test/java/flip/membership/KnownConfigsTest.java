@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -17,6 +18,9 @@ import org.junit.jupiter.api.Test;
 class KnownConfigsTest {
     private static final ClusterConfig FIRST = Files.of(5, Conversation.quick(), "a", "b", "c");
 
+    private static final Moment NOW = new Moment(0);
+    private static final Moment END = NOW.plus(Duration.ofSeconds(2));
+
     private final KnownConfigs knownConfigs =
             new KnownConfigs(text -> FIRST, FIRST, Optional.empty());
 
@@ -24,12 +28,12 @@ class KnownConfigsTest {
         return Files.differing(FIRST, version, digest);
     }
 
-    private static View view(ClusterConfig inForce) {
+    private static View view(long epoch, ClusterConfig inForce) {
         ServerState up = new ServerState(new Incarnation(1, 1), ServerState.State.UP, true);
         return new View(
                 1,
                 1,
-                1,
+                epoch,
                 inForce.configVersion(),
                 Duration.ofSeconds(1),
                 2,
@@ -38,87 +42,50 @@ class KnownConfigsTest {
                 View.NONE.exclusions());
     }
 
-    @Test
-    void onlyTheHighestOfferedConfigurationIsKept() {
-        View known = view(FIRST);
-        knownConfigs.learned(known);
-
-        for (long version = 60; version > 5; version--) {
-            assertThat(knownConfigs.offered(of(version, 1), known)).isEqualTo(version == 60);
+    private boolean takes(ClusterConfig offered, View known) {
+        boolean wanted = knownConfigs.wants(NOW, offered.configVersion(), known);
+        if (wanted) {
+            knownConfigs.takeCandidate(offered, known, END);
         }
-        assertThat(knownConfigs.offered(of(61, 1), known)).isTrue();
-
-        for (long version = 6; version < 61; version++) {
-            assertThat(knownConfigs.find(new ConfigVersion(version, 1))).isEmpty();
-        }
-        assertThat(knownConfigs.highest(known).version()).isEqualTo(61);
+        return wanted;
     }
 
     @Test
-    void aUselessCandidateGivesWayToTheConfigurationInForce() {
-        knownConfigs.learned(view(FIRST));
-        assertThat(knownConfigs.offered(of(6, 1), view(FIRST))).isTrue();
+    void ofRivalsTheSameOneIsKeptInAnyOrder() {
+        View known = view(1, FIRST);
 
-        View known = view(of(6, 2));
-        knownConfigs.learned(known);
+        assertThat(takes(of(5, 9), known)).as("not newer").isFalse();
+        assertThat(takes(of(6, 2), known)).isTrue();
+        assertThat(takes(of(6, 1), known)).isFalse();
+        assertThat(takes(of(6, 3), known)).isTrue();
 
-        assertThat(knownConfigs.isContradicted(known)).as("it is not its own").isFalse();
-        assertThat(knownConfigs.offered(of(6, 2), known)).isTrue();
-        assertThat(knownConfigs.inForce(known)).contains(of(6, 2));
+        assertThat(knownConfigs.candidateText()).isEqualTo(of(6, 3).text());
+        assertThat(knownConfigs.find(new ConfigVersion(6, 2))).isEmpty();
+    }
+
+    /** I14: the candidate may be chosen, and this voter may be the last that has its text. */
+    @Test
+    void aVoterKeepsWhatItAgreedToUntilTheNextView() {
+        takes(of(6, 1), view(1, FIRST));
+        knownConfigs.pin();
+
+        assertThat(takes(of(7, 1), view(1, FIRST))).isFalse();
+
+        knownConfigs.learned(view(2, FIRST));
+        assertThat(knownConfigs.candidateText()).isEmpty();
+        assertThat(takes(of(7, 1), view(2, FIRST))).isTrue();
     }
 
     @Test
-    void anEarlyCandidateWithOtherVotersBlocksNoOther() {
-        ClusterConfig others = Files.of(9, Conversation.quick(), "a", "b", "d");
-        assertThat(knownConfigs.offered(others, View.NONE)).isTrue();
+    void aCandidateWhoseTimeIsOverGetsNoVoteButCanComeIntoForce() {
+        takes(of(6, 1), view(1, FIRST));
 
-        View known = view(FIRST);
-        knownConfigs.learned(known);
+        assertThat(knownConfigs.candidate(END)).isEmpty();
+        assertThat(knownConfigs.isCandidateStuck(END)).isTrue();
 
-        assertThat(knownConfigs.candidateText(known)).isEmpty();
-        assertThat(knownConfigs.offered(of(8, 1), known)).isTrue();
-        assertThat(knownConfigs.candidateText(known)).isEqualTo(of(8, 1).text());
-    }
-
-    @Test
-    void theCandidateIsPersistentWhoeverOfferedIt() {
-        View known = view(FIRST);
-        knownConfigs.learned(known);
-        assertThat(knownConfigs.candidateText(known)).isEmpty();
-
-        assertThat(knownConfigs.readHere(of(6, 1), known)).isTrue();
-
-        assertThat(knownConfigs.candidateText(known)).isEqualTo(of(6, 1).text());
-        assertThat(knownConfigs.candidateText(view(of(6, 1)))).isEmpty();
-    }
-
-    @Test
-    void onlyAnOperatorReplacesTheOwnFileOfTheSameVersion() {
-        View known = view(of(5, 2));
-        knownConfigs.learned(known);
-        assertThat(knownConfigs.isContradicted(known)).isTrue();
-
-        assertThat(knownConfigs.offered(of(5, 2), known)).isFalse();
-        assertThat(knownConfigs.isUnusable(known)).isTrue();
-
-        assertThat(knownConfigs.readHere(of(5, 2), known)).isTrue();
-        assertThat(knownConfigs.isUnusable(known)).isFalse();
-        assertThat(knownConfigs.inForce(known)).contains(of(5, 2));
-    }
-
-    @Test
-    void theConfigurationInForceIsTakenEvenIfTheOwnOneIsHigher() {
-        View known = view(of(3, 2));
-        knownConfigs.learned(known);
-
-        assertThat(knownConfigs.offered(of(2, 2), known)).isFalse();
-        assertThat(knownConfigs.offered(of(3, 2), known)).isTrue();
-        knownConfigs.learned(known);
-
-        assertThat(knownConfigs.latest().version()).isEqualTo(3);
-        assertThat(knownConfigs.toOffer(known))
-                .as("its own is still to be agreed")
-                .isEqualTo(FIRST);
+        knownConfigs.learned(view(2, of(6, 1)));
+        assertThat(knownConfigs.latest()).isEqualTo(of(6, 1));
+        assertThat(knownConfigs.isCandidateStuck(END)).isFalse();
     }
 
     @Test

@@ -40,6 +40,7 @@ final class ManyServersTest {
             int expected = version;
             cluster.offers("b", version(version));
             cluster.runUntil(() -> cluster.get("c").view().configVersion().version() == expected);
+            cluster.runFor(SECOND);
         }
         View full = cluster.get("a").view();
         assertThat(full.serverStates()).hasSize(3 + 4 * NEW_SERVERS);
@@ -48,9 +49,8 @@ final class ManyServersTest {
         cluster.runFor(SECOND);
 
         assertThat(cluster.get("a").view()).isEqualTo(full);
-        assertThat(cluster.noticesWith("more than 1020 would have been configured"))
-                .as("once on each server")
-                .hasSize(3);
+        assertThat(cluster.noticesWith("more than 1020 servers would have been configured"))
+                .hasSize(1);
 
         cluster.offers("b", Files.differing(version(5), 7, 77));
         cluster.runUntil(() -> cluster.get("c").view().configVersion().version() == 7);

@@ -58,6 +58,8 @@ final class RareCasesTest {
         ClusterConfig file = Files.of(1, Conversation.quick(), "a", "b", "c");
         cluster.texts.makeUnreadable("a", Files.differing(file, 2, 8));
         cluster.texts.makeUnreadable("a", Files.differing(file, 2, 9));
+        cluster.texts.makeUnreadable("b", Files.differing(file, 2, 9));
+        cluster.texts.makeUnreadable("c", Files.differing(file, 2, 8));
         cluster.offers("b", 2, 8);
         cluster.offers("c", 2, 9);
 

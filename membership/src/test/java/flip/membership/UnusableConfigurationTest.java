@@ -67,26 +67,6 @@ class UnusableConfigurationTest {
     }
 
     @Test
-    void aServerWithADifferingFileReleasesEverythingUntilTheFilesAreEqual() {
-        cluster.start("a", "b", "c").runFor(SECOND).isolate("c");
-        cluster.offers("c", 2, 9);
-        cluster.offers("a", 2, 8);
-        cluster.runFor(Duration.ofMillis(60)).heal();
-
-        cluster.runFor(SECOND);
-        assertThat(cluster.view("a")).isEqualTo("a up, b up, c out");
-        assertThat(cluster.noticesWith("c: everything is released"))
-                .singleElement()
-                .asString()
-                .contains("differs from the one of that version here");
-
-        cluster.offers("c", 2, 8);
-        cluster.runFor(SECOND);
-        assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
-        assertThat(cluster.get("c").waitingFor()).isEmpty();
-    }
-
-    @Test
     void aServerKeepsItsDataWhileTheConfigurationIsOnItsWay() {
         cluster.start("a", "b", "c").runFor(SECOND);
         keepConfigurationsFromC();
@@ -123,13 +103,15 @@ class UnusableConfigurationTest {
     }
 
     @Test
-    void anUnreadableConfigurationIsRefusedOnceAndNotProposed() {
+    void anUnreadableConfigurationIsRefusedOnceAndGivenUp() {
         cluster.texts.makeUnreadable("b", Files.differing(FIRST, 2, 8));
         cluster.texts.makeUnreadable("c", Files.differing(FIRST, 2, 8));
         cluster.start("a", "b", "c").runFor(SECOND);
-        int before = prepares.get();
 
         cluster.offers("a", 2, 8);
+        cluster.runUntil(() -> !cluster.noticesWith("UNKNOWN").isEmpty());
+        cluster.runFor(SECOND.multipliedBy(3));
+        int before = prepares.get();
         cluster.runFor(SECOND.multipliedBy(60));
 
         assertThat(version("a")).isEqualTo(1);
@@ -154,25 +136,6 @@ class UnusableConfigurationTest {
 
         assertThat(version("a")).isEqualTo(1);
         assertThat(cluster.noticesWith("does not know all that is in it")).hasSize(2);
-    }
-
-    @Test
-    void aConfigurationWithAnotherQuorumOrOtherVotersIsNotAgreedTo() {
-        cluster.start("a", "b", "c").runFor(SECOND);
-
-        cluster.offers("a", file(2, 3, "a", "b", "c"));
-        cluster.offers("b", file(3, 3, "a", "b", "c", "d"));
-        cluster.runFor(SECOND.multipliedBy(5));
-
-        assertThat(version("a")).isEqualTo(1);
-        assertThat(cluster.noticesWith("is not proposed: it has other voters, or another quorum"))
-                .as("told once by each that has one")
-                .hasSize(2);
-
-        cluster.offers("c", file(4, 2, "a", "b", "c", "n"));
-        cluster.runFor(SECOND);
-        assertThat(version("a")).as("a server that does not vote may come").isEqualTo(4);
-        assertThat(cluster.view("a")).isEqualTo("a up, b up, c up, n out");
     }
 
     @Test

@@ -104,8 +104,8 @@ final class Acquirer {
         if (missing.isEmpty()) {
             return;
         }
-        if (desiredState.isPlanMissing() || !snapshot.isUp(self)) {
-            pendingGroups.stopWaiting(); // Time in which this server is not up does not count.
+        if (desiredState.isPlanMissing() || desiredState.isPaused() || !snapshot.isUp(self)) {
+            pendingGroups.stopWaiting(); // Such time does not count.
             return;
         }
         Terms terms =

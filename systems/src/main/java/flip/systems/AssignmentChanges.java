@@ -8,9 +8,9 @@ import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Remark;
 import flip.membership.protocol.ServerId;
-import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +42,20 @@ final class AssignmentChanges {
                                 placed.spec().name(),
                                 Joiner.on(' ').join(placed.owners()),
                                 Joiner.on(' ').join(previous),
-                                cause(before.view(), after.view(), placed, previous)),
+                                cause(before, after, placed, previous)),
                         placed.group().name());
             }
         }
         List<Action> changes = fitnessChanges(before.view(), after);
+        if (isRevised(before, after) && !after.revision().summary().isEmpty()) {
+            changes.add(
+                    0,
+                    new Action.Tell(
+                            new Notice.Revised(
+                                    after.view().configVersion().version(),
+                                    after.revision().sentence(),
+                                    after.revision().isPaused())));
+        }
         for (Move move : moves.keySet()) {
             for (String name : names(moves.get(move))) {
                 changes.add(
@@ -99,8 +108,8 @@ final class AssignmentChanges {
 
     /** Why a group moves, as a part of a sentence; empty for the first plan. */
     private static String cause(
-            View before, View after, PlacedGroup placed, List<ServerId> previous) {
-        if (!before.isFormed()) {
+            Plan before, Plan after, PlacedGroup placed, List<ServerId> previous) {
+        if (!before.view().isFormed()) {
             return "";
         }
         Stream<String> left =
@@ -120,7 +129,7 @@ final class AssignmentChanges {
                                                 .map(
                                                         why ->
                                                                 it
-                                                                        + (before.isUp(it)
+                                                                        + (before.view().isUp(it)
                                                                                 ? " is no longer "
                                                                                         + why
                                                                                 : " came up"))
@@ -128,25 +137,18 @@ final class AssignmentChanges {
         return Stream.concat(left, came)
                 .findFirst()
                 .orElse(
-                        before.configVersion().equals(after.configVersion())
-                                ? "the data of missing servers are dealt anew"
-                                : "the configuration has changed");
+                        isRevised(before, after)
+                                ? "of revision " + after.view().configVersion().version()
+                                : "the data of missing servers are dealt anew");
     }
 
-    private static Optional<String> obstacle(View view, ServerId server, PlacedGroup placed) {
-        if (!view.isUp(server)) {
-            return view.stateOf(server)
-                    .map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
-        }
-        String system = placed.spec().name();
-        return switch (view.fitness(server, system)) {
-            case UNFIT, RISING -> Optional.of("unfit");
-            case AVOIDED -> Optional.of("avoided");
-            case WAITING -> Optional.of("waiting for the failback");
-            case FIT, FALLING ->
-                    Optional.of("excluded after a failure")
-                            .filter(it -> view.isExcluded(server, system, placed.group().name()));
-        };
+    private static boolean isRevised(Plan before, Plan after) {
+        return !before.view().configVersion().equals(after.view().configVersion());
+    }
+
+    private static Optional<String> obstacle(Plan plan, ServerId server, PlacedGroup placed) {
+        PlacedGroup there = plan.groups().getOrDefault(placed.name(), placed);
+        return Placement.obstacle(there.spec(), plan.view(), server, there.group());
     }
 
     private static String stays(Remark remark, Plan plan) {

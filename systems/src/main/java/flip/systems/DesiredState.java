@@ -72,6 +72,11 @@ final class DesiredState {
         return view.isFormed() && !plan.view().equals(view);
     }
 
+    /** Returns whether an operator has paused all scripts. */
+    boolean isPaused() {
+        return plan.revision().isPaused();
+    }
+
     ServerId self() {
         return self;
     }

@@ -45,9 +45,6 @@ public sealed interface Event {
     /** One of {@link Node#dueFences} has succeeded. */
     record Fenced(Fence fence) implements Event {}
 
-    /** An operator wants the data of a system to return to this server. */
-    record Failback(String system) implements Event {}
-
     /** This host knows neighbours or clients that the other servers should know, too. */
     record ContactsFound(String text) implements Event {}
 
@@ -73,11 +70,11 @@ public sealed interface Event {
     /** The wall clock ran ahead of the monotonic clock by more than half of {@code guard}. */
     record ClockJumped() implements Event {}
 
-    /**
-     * An operator had this server read a configuration: one with a higher version, or the one in
-     * force.
-     */
+    /** This server has read its file again. The text is the first document of that file. */
     record ConfigRead(String text) implements Event {}
+
+    /** An operator proposes a document, which was made from revision {@code base}. */
+    record Propose(long base, String text) implements Event {}
 
     /** An operator states that these voters are lost for good. */
     record Recover(ImmutableSortedSet<ServerId> lost) implements Event {}

@@ -44,6 +44,10 @@ final class Fences {
 
     void update(Moment now, Plan plan, MembershipSnapshot snapshot) {
         due.clear();
+        if (plan.revision().isPaused()) {
+            open.clear(); // The waits begin again after the pause.
+            return;
+        }
         remarks.clear();
         List<Fence> all = new ArrayList<>();
         for (SystemSpec spec : plan.systems().values()) {

@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Data that this server holds, or may hold. */
@@ -59,7 +60,9 @@ final class Holdings {
 
     /** Adds a datum that somebody else may have put on this host, and that must be released. */
     void sweepForeign(ConfiguredDatum configuredDatum) {
-        if (!holdings.containsKey(configuredDatum.name())) {
+        // Without room, a later look at the host finds it.
+        if (!holdings.containsKey(configuredDatum.name())
+                && configurationTexts.elementSet().size() < PossibleHoldings.MOST_PARTS - 2) {
             leftBehind(configuredDatum);
         }
     }
@@ -127,13 +130,28 @@ final class Holdings {
 
     /**
      * Takes over the plan's configuration where it releases a held datum in the same way. So older
-     * configurations can be forgotten.
+     * configurations can be forgotten. Each removal that cannot be released leaves one behind. When
+     * there are too many, they keep all their data, so that no further one is needed.
      */
     void planned(Plan plan) {
+        Set<String> kept = new TreeSet<>();
+        if (!isRoomFor("")) {
+            holdings.values().stream()
+                    .flatMap(holding -> holding.variants().stream())
+                    .filter(
+                            held ->
+                                    plan.configured(held.name())
+                                            .filter(held::releasesLike)
+                                            .isEmpty())
+                    .forEach(held -> kept.add(held.configurationText()));
+        }
         for (Holding holding : holdings.values()) {
-            uncount(holding);
-            plan.configured(holding.name()).ifPresent(holding::configured);
-            count(holding);
+            if (holding.variants().stream()
+                    .noneMatch(it -> kept.contains(it.configurationText()))) {
+                uncount(holding);
+                plan.configured(holding.name()).ifPresent(holding::configured);
+                count(holding);
+            }
         }
     }
 

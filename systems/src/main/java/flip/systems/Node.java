@@ -5,6 +5,7 @@ import flip.membership.Effect;
 import flip.membership.Membership;
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -149,8 +150,11 @@ public final class Node {
             reconciler.lastWillTakenBack(back.driver());
         } else if (event instanceof Event.ClockJumped) {
             effects.addAll(membership.clockJumped(now));
-        } else if (event instanceof Event.ConfigRead offered) {
-            offered(now, offered.text(), world);
+        } else if (event instanceof Event.ConfigRead file) {
+            read(file.text(), world).ifPresent(membership::fileRead);
+        } else if (event instanceof Event.Propose order) {
+            read(order.text(), world)
+                    .ifPresent(next -> effects.addAll(membership.propose(now, next, order.base())));
         } else if (event instanceof Event.Recover recover) {
             effects.addAll(membership.recover(now, recover.lost()));
         } else if (event instanceof Event.Leave) {
@@ -167,14 +171,15 @@ public final class Node {
         effects.addAll(free);
     }
 
-    private void offered(Moment now, String text, World world) {
+    private Optional<ClusterConfig> read(String text, World world) {
         try {
-            effects.addAll(membership.offered(now, catalogCache.read(text).configuration()));
+            return Optional.of(catalogCache.read(text).configuration());
         } catch (IllegalArgumentException refused) {
             world.tell(
                     new Notice.Warned(
                             "a configuration is refused, nothing changes: "
                                     + refused.getMessage()));
+            return Optional.empty();
         }
     }
 
@@ -356,12 +361,14 @@ public final class Node {
         return reconciler.isAnythingHeld();
     }
 
-    /**
-     * Reason why {@link Event.Recover} would have been refused at the last step; empty when the
-     * other voters would have been asked.
-     */
+    /** Reason why {@link Event.Recover} would have been refused at the last step, if any. */
     public Optional<String> whyNotRecover(Set<ServerId> lost) {
         return membership.whyNotRecover(lastStep, lost);
+    }
+
+    /** Reason why {@link Event.Propose} would be refused now; empty when there is none. */
+    public Optional<String> whyNotPropose(Moment now, ClusterConfig next) {
+        return membership.whyNotPropose(now, next);
     }
 
     /** Outcome of {@link Event.Recover} as a sentence; empty when there was none. */

@@ -70,6 +70,11 @@ final class PendingGroups {
         pendingGroups.remove(placed.name());
     }
 
+    /** Gives this server a new chance at all groups of a system. */
+    void forgetFailures(String system) {
+        pendingGroups.keySet().removeIf(name -> name.system().equals(system));
+    }
+
     /** Returns whether the group may be acquired now, under a lease until that moment. */
     boolean isDue(PlacedGroup placed, Moment now, Moment leaseUntil) {
         return find(placed.name())
@@ -98,7 +103,7 @@ final class PendingGroups {
     private boolean isUnchanged(PlacedGroup former, Plan plan) {
         PlacedGroup placed = plan.groups().get(former.name());
         return placed != null
-                && placed.group().equals(former.group())
+                && placed.group().data().equals(former.group().data())
                 && placed.spec().tool().equals(former.spec().tool())
                 && placed.spec().supervision().equals(former.spec().supervision())
                 && placed.spec().servers().contains(self);

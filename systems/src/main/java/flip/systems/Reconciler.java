@@ -118,6 +118,14 @@ final class Reconciler {
             plan.newOfOthers(desiredState.plan(), desiredState.self(), foreign)
                     .forEach(holdings::sweepForeign);
         }
+        Plan before = desiredState.plan();
+        for (String system : plan.systemNames()) {
+            if (before.view().isFormed()
+                    && plan.revision().hasFailbackSince(before.revision(), system)) {
+                wantedExclusions.fitness(system).failback();
+                pendingGroups.forgetFailures(system);
+            }
+        }
         actions.addAll(desiredState.planned(plan));
         pendingGroups.planned(plan);
         holdings.planned(plan);
@@ -156,9 +164,6 @@ final class Reconciler {
             found(new DatumName(found.system(), found.datum()));
         } else if (event instanceof Event.Checked checked) {
             wantedExclusions.fitness(checked.system()).checked(checked.fitness(), checked.reason());
-            trigger.change();
-        } else if (event instanceof Event.Failback failback) {
-            wantedExclusions.fitness(failback.system()).failback();
             trigger.change();
         } else if (event instanceof Event.Fenced fenced) {
             fences.succeeded(fenced.fence());

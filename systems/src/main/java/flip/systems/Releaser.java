@@ -61,7 +61,7 @@ final class Releaser {
                                 == SystemSpec.NoQuorumPolicy.STOP)) {
             return true;
         }
-        if (desiredState.isPlanMissing()) {
+        if (desiredState.isPlanMissing() || desiredState.isPaused()) {
             return false;
         }
         return !desiredState.isGivenHere(holding.name())
@@ -102,8 +102,11 @@ final class Releaser {
 
     /** Starts every {@code down} that is due and has a free run. */
     void start(Moment now, MembershipSnapshot snapshot, boolean all) {
-        Duration jobs =
-                snapshot.isLeased(now) && snapshot.isUp(self) ? timeOfJobs(all) : Duration.ZERO;
+        boolean entitled = snapshot.isLeased(now) && snapshot.isUp(self);
+        if (desiredState.isPaused() && entitled && !all) {
+            return; // I3: nobody takes over while this server has a lease, and has not settled.
+        }
+        Duration jobs = entitled ? timeOfJobs(all) : Duration.ZERO;
         for (Holding holding : holdings.toBeReleased()) {
             if (!holding.isDownDue(now) || waitsFor(jobs, holding, all)) {
                 continue; // First, because thousands may wait for their ends.

@@ -82,11 +82,6 @@ class FitnessTest {
         all.passes(A_WHILE);
     }
 
-    private void restart(String server) {
-        all.house(server).starts(catalog, NONE, Rules.ALL);
-        all.passes(A_WHILE);
-    }
-
     private void assertOn(String server) {
         assertThat(all.table()).containsExactly("x " + server);
     }
@@ -147,18 +142,6 @@ class FitnessTest {
         assertThat(all.table()).isEmpty();
         become(Fitness.FIT, "b");
         assertOn("b");
-    }
-
-    @Test
-    void aManualFailbackWaitsForTheOperator() {
-        start(Supervision.of(ImmutableList.of(), false, Supervision.MANUAL, Program.NONE));
-        crash("a");
-
-        restart("a");
-        all.passes(Duration.ofSeconds(30));
-        assertOn("b");
-        tell("a", new Event.Failback("ip"));
-        assertOn("a");
     }
 
     @Test

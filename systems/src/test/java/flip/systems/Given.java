@@ -26,7 +26,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Configurations and views for tests. */
@@ -55,18 +54,18 @@ public final class Given {
 
     /** Makes a group of one datum. */
     public static DataGroup group(String datum) {
-        return new DataGroup(datum, ImmutableList.of(datum(datum)), Optional.empty());
+        return new DataGroup(datum, ImmutableList.of(datum(datum)), ImmutableList.of());
     }
 
     public static DataGroup group(String name, String... data) {
         return new DataGroup(
                 name,
                 Arrays.stream(data).map(Given::datum).collect(ImmutableList.toImmutableList()),
-                Optional.empty());
+                ImmutableList.of());
     }
 
     public static DataGroup preferring(String datum, String server) {
-        return new DataGroup(datum, ImmutableList.of(datum(datum)), Optional.of(id(server)));
+        return new DataGroup(datum, ImmutableList.of(datum(datum)), ImmutableList.of(id(server)));
     }
 
     public static Server server(String name, int priority) {

@@ -104,6 +104,11 @@ final class Neighborhood {
                     });
         }
 
+        /** Proposes a document, as an operator's change of the one in force. */
+        void proposes(String text) {
+            step(new Event.Propose(node().view().configVersion().version(), text));
+        }
+
         private void wake(Node present) {
             Moment wakeAt = present.wakeAt();
             if (!wakeAt.equals(Moment.FOREVER)) {

@@ -199,7 +199,7 @@ class NodeTest {
     void anOfferedConfigurationComesIntoForceEverywhere() {
         Neighborhood all = formed(documented());
 
-        all.house("flip2").step(new Event.ConfigRead("configuration 1"));
+        all.house("flip2").proposes("configuration 1");
         all.until(() -> all.table().size() == 3);
 
         assertThat(all.table()).contains("192.168.0.3 flip1");
@@ -219,7 +219,7 @@ class NodeTest {
         all.house("flip2").starts(documented(), NodeTest::read, Rules.ALL);
         all.until(() -> all.table().equals(ALL_UP));
 
-        all.house("flip").step(new Event.ConfigRead("configuration 1"));
+        all.house("flip").proposes("configuration 1");
         Duration took =
                 all.until(
                         () ->
@@ -242,7 +242,7 @@ class NodeTest {
         Neighborhood all = formed(documented());
         all.house("flip").notices.clear();
 
-        all.house("flip").step(new Event.ConfigRead("nonsense"));
+        all.house("flip").proposes("nonsense");
 
         assertThat(all.house("flip").notices)
                 .contains(

@@ -191,7 +191,7 @@ class PlacementPropertiesTest {
         Optional<ServerId> preferred =
                 spec.kind() == Kind.REPLICATE
                         ? Optional.empty()
-                        : group.preferred().filter(allowed::contains);
+                        : group.preferred().stream().filter(allowed::contains).findFirst();
         return preferred.map(owner::equals).orElse(allowed.isEmpty() || allowed.contains(owner));
     }
 

@@ -22,7 +22,6 @@ import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Environment of scripts, and effects of a new configuration on the data of server a. */
@@ -57,7 +56,7 @@ class ReconfigurationTest {
                                         "1",
                                         "{\"interface\":\"eth1\"}",
                                         ImmutableSortedMap.of("FLIP_CONFIG_interface", "eth1"))),
-                        Optional.empty());
+                        ImmutableList.of());
         Catalog next =
                 catalog(
                         1,

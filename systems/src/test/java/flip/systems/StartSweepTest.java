@@ -18,7 +18,6 @@ import flip.systems.catalog.Datum;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Start sweep. */
@@ -114,7 +113,7 @@ class StartSweepTest {
                         ImmutableList.of(
                                 new Datum(
                                         "1", "{\"interface\":\"eth1\"}", ImmutableSortedMap.of())),
-                        Optional.empty());
+                        ImmutableList.of());
         Catalog file =
                 catalog(
                         1,

@@ -31,7 +31,7 @@ class SweepAfterChangeTest {
         all.until(() -> all.table().contains("192.168.0.1 flip1"));
         all.passes(Duration.ofSeconds(5));
 
-        flip1.step(new Event.ConfigRead("configuration 1"));
+        flip1.proposes("configuration 1");
         all.until(() -> flip1.disk.orElseThrow().knownView().configVersion().version() == 1);
         assertThat(all.table()).contains("192.168.0.1 flip1");
         flip1.dies();

@@ -22,10 +22,12 @@ import flip.systems.catalog.Datum;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Start sweep after a kill: it releases the data in the persistent state, and nothing else. */
@@ -68,7 +70,7 @@ class SweepAfterKillTest {
                                         datum.substring(0, slash),
                                         datum.substring(slash),
                                         ImmutableSortedMap.of())),
-                        Optional.empty());
+                        ImmutableList.of());
     }
 
     private static List<String> released(Neighborhood.House house, int since) {
@@ -146,12 +148,12 @@ class SweepAfterKillTest {
         flip.runOutcomes.remove("down 1");
         all.until(() -> all.table().equals(List.of("1 flip")));
         flip.runOutcomes.put("down 1", HANGS);
-        flip.step(new Event.ConfigRead(version(1, "2/eth1").configuration().text()));
+        flip.proposes(version(1, "2/eth1").configuration().text());
         all.until(() -> all.table().equals(List.of("1 flip", "2 flip")));
-        flip.step(new Event.ConfigRead(version(2, "3/eth2").configuration().text()));
+        flip.proposes(version(2, "3/eth2").configuration().text());
         all.until(() -> all.table().equals(List.of("1 flip", "2 flip", "3 flip")));
         Catalog last = version(3, "4/eth3");
-        flip.step(new Event.ConfigRead(last.configuration().text()));
+        flip.proposes(last.configuration().text());
         all.until(() -> all.table().contains("4 flip"));
 
         flip.dies();
@@ -171,7 +173,7 @@ class SweepAfterKillTest {
         all.until(() -> all.table().equals(List.of("1 flip")));
         flip.runOutcomes.put("down 1", HANGS);
         Catalog moved = version(1, "1/eth1");
-        flip.step(new Event.ConfigRead(moved.configuration().text()));
+        flip.proposes(moved.configuration().text());
         all.passes(Duration.ofSeconds(30));
 
         flip.dies();
@@ -183,6 +185,28 @@ class SweepAfterKillTest {
         assertThat(released(flip, before)).contains("1/eth0");
     }
 
+    /** Each `flip data remove` is a revision. A state once had no room for the ninth. */
+    @Test
+    void manyRemovalsThatHangStayWithinWhatAStateRemembers() {
+        String[] data = IntStream.range(10, 30).mapToObj(it -> it + "/eth0").toArray(String[]::new);
+        Neighborhood all = new Neighborhood(version(0, data), this::read);
+        Neighborhood.House flip = all.house("flip");
+        all.allStart();
+        all.until(() -> all.table().size() == data.length);
+
+        for (int gone = 1; gone < data.length; gone++) {
+            flip.runOutcomes.put("down " + (9 + gone), HANGS);
+            flip.proposes(
+                    version(gone, Arrays.copyOfRange(data, gone, data.length))
+                            .configuration()
+                            .text());
+            all.passes(Duration.ofSeconds(2));
+        }
+        flip.runOutcomes.clear();
+
+        all.until(() -> all.table().equals(List.of("29 flip")));
+    }
+
     @Test
     void nothingIsAcquiredUnderMoreConfigurationsThanAStateRemembers() {
         Neighborhood all = new Neighborhood(version(0, "0/eth0"), this::read);
@@ -192,15 +216,11 @@ class SweepAfterKillTest {
         for (int number = 1; number < Holdings.MOST_FORMER; number++) {
             String datum = Integer.toString(number);
             flip.runOutcomes.put("down " + (number - 1), HANGS);
-            flip.step(
-                    new Event.ConfigRead(
-                            version(number, datum + "/eth" + number).configuration().text()));
+            flip.proposes(version(number, datum + "/eth" + number).configuration().text());
             all.until(() -> all.table().contains(datum + " flip"));
         }
         flip.runOutcomes.put("down " + (Holdings.MOST_FORMER - 1), HANGS);
-        flip.step(
-                new Event.ConfigRead(
-                        version(Holdings.MOST_FORMER, "9/eth9").configuration().text()));
+        flip.proposes(version(Holdings.MOST_FORMER, "9/eth9").configuration().text());
 
         all.passes(Duration.ofSeconds(60));
         assertThat(all.table()).hasSize(Holdings.MOST_FORMER).doesNotContain("9 flip");

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +40,13 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
             new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
 
     private static final String RECOVER = "/v1/recover";
+    private static final String ORDERS = "/v1/orders";
     private static final String HEALTH_OF = "/health/";
 
     private final AdminSource source;
 
     private final UnreadAnswers unread;
+    private boolean isLast;
 
     AdminRequests(AdminSource source, UnreadAnswers unread) {
         this.unread = unread;
@@ -69,6 +73,10 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
                     Unpooled.wrappedBuffer((json + "\n").getBytes(StandardCharsets.UTF_8)));
         }
 
+        static Answer ok(Object value) {
+            return json(HttpResponseStatus.OK, Answers.write(value));
+        }
+
         static Answer failure(HttpResponseStatus status, String code, String message, String path) {
             return json(status, GSON.toJson(new Failure(code, message, path)));
         }
@@ -76,11 +84,19 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        if (!context.channel().isActive()) {
+        if (isLast || !context.channel().isActive()) {
             return; // The client is gone, or has sent another request after its last one.
         }
         if (request.decoderResult().isSuccess()) {
-            send(context, answer(request), HttpUtil.isKeepAlive(request));
+            CompletableFuture<Answer> answer = answer(request);
+            if (answer.isDone()) {
+                send(context, answer.join(), HttpUtil.isKeepAlive(request));
+            } else {
+                // The connection ends with this answer. So no later one can overtake it.
+                isLast = true;
+                Future<?> unused =
+                        answer.thenAcceptAsync(it -> send(context, it, false), context.executor());
+            }
             return;
         }
         String why = "the request is not HTTP, or it is too long";
@@ -103,33 +119,65 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
         context.close();
     }
 
-    private Answer answer(FullHttpRequest request) {
+    private CompletableFuture<Answer> answer(FullHttpRequest request) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         try {
-            return answer(request, uri);
-        } catch (IllegalArgumentException e) { // No such server, or half an escape, such as %2.
-            return Answer.failure(
-                    HttpResponseStatus.BAD_REQUEST,
-                    "bad_argument",
-                    String.valueOf(e.getMessage()),
-                    uri.rawPath());
+            return slowAnswer(request, uri)
+                    .map(slow -> slow.thenApply(Answer::ok))
+                    .orElseGet(() -> CompletableFuture.completedFuture(answer(request, uri)))
+                    .exceptionally(
+                            e -> failure(e.getCause() == null ? e : e.getCause(), uri.rawPath()));
         } catch (RuntimeException e) {
-            log.warn("the request for {} failed: {}", uri.rawPath(), e.toString());
-            return Answer.failure(
-                    HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                    "failed",
-                    "the agent could not answer: " + e,
-                    uri.rawPath());
+            return CompletableFuture.completedFuture(failure(e, uri.rawPath()));
         }
+    }
+
+    /** Answers that other servers take part in. Other requests do not wait for them. */
+    private Optional<CompletableFuture<?>> slowAnswer(
+            FullHttpRequest request, QueryStringDecoder uri) {
+        if (uri.path().equals(ORDERS) && request.method().equals(HttpMethod.POST)) {
+            String body = request.content().toString(StandardCharsets.UTF_8);
+            return Optional.of(source.order(OrderRequest.of(body)));
+        }
+        return uri.path().equals("/v1/keys") && request.method().equals(HttpMethod.GET)
+                ? Optional.of(source.keys())
+                : Optional.empty();
+    }
+
+    private static Answer failure(Throwable e, String path) {
+        String message = String.valueOf(e.getMessage());
+        if (e instanceof OrderFailed failed) {
+            boolean unknown = failed.code().equals(OrderFailed.UNKNOWN);
+            return Answer.failure(
+                    unknown ? HttpResponseStatus.GATEWAY_TIMEOUT : HttpResponseStatus.CONFLICT,
+                    failed.code(),
+                    message,
+                    path);
+        }
+        if (e
+                instanceof
+                IllegalArgumentException) { // No such server, or half an escape, such as %2.
+            return Answer.failure(HttpResponseStatus.BAD_REQUEST, "bad_argument", message, path);
+        }
+        log.warn("the request for {} failed: {}", path, e.toString());
+        return Answer.failure(
+                HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                "failed",
+                "the agent could not answer: " + e,
+                path);
+    }
+
+    private static String parameter(QueryStringDecoder uri, String name) {
+        return Optional.ofNullable(uri.parameters().get(name))
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the parameter " + name + " is missing"))
+                .get(0);
     }
 
     private Answer answer(FullHttpRequest request, QueryStringDecoder uri) {
         HttpMethod method = request.method();
         if (uri.path().equals(RECOVER) && method.equals(HttpMethod.POST)) {
             return recover(request.content().toString(StandardCharsets.UTF_8));
-        }
-        if (uri.path().equals("/v1/failback") && method.equals(HttpMethod.POST)) {
-            return Answer.json(HttpResponseStatus.OK, GSON.toJson(source.failback()));
         }
         if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
             return Answer.failure(
@@ -157,6 +205,15 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
                             "application/gzip",
                             Unpooled.wrappedBuffer(source.dump()));
             case RECOVER -> Answer.json(HttpResponseStatus.OK, source.recovery().toJson());
+            case "/v1/config" -> Answer.ok(source.config());
+            case "/v1/explain" ->
+                    Answer.ok(source.explain(parameter(uri, "system"), parameter(uri, "datum")));
+            case ORDERS ->
+                    Answer.failure(
+                            HttpResponseStatus.METHOD_NOT_ALLOWED,
+                            "method_not_allowed",
+                            "this path takes POST; /v1/config has the orders in force",
+                            ORDERS);
             case "/health" -> health(source.status());
             default ->
                     uri.path().startsWith(HEALTH_OF)
@@ -165,7 +222,7 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
                                     HttpResponseStatus.NOT_FOUND,
                                     "not_found",
                                     "there is no such path; the paths are /v1/status, /v1/plan,"
-                                            + " /v1/events, /v1/failback, /v1/recover, /v1/debug/dump, /health and"
+                                            + " /v1/events, /v1/config, /v1/explain, /v1/orders, /v1/keys, /v1/recover, /v1/debug/dump, /health and"
                                             + " /health/SYSTEM/DATUM",
                                     uri.path());
         };

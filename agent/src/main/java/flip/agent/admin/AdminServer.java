@@ -8,8 +8,10 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,8 +39,11 @@ public final class AdminServer implements AutoCloseable {
     /** Longest headers of a request. */
     static final int LIMIT_HEADER_BYTES = 8192;
 
-    /** Longest body of a request. It may name many lost voters. */
+    /** Longest body of a usual request. It may name many lost voters. */
     static final int LIMIT_BODY_BYTES = 16 * 1024;
+
+    /** Longest body with a whole configuration. One connection at a time may send such a body. */
+    static final int LIMIT_LARGE_BODY_BYTES = 1024 * 1024;
 
     /** Silence after which a connection is closed. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
@@ -149,6 +155,30 @@ public final class AdminServer implements AutoCloseable {
         private final UnreadAnswers unread = new UnreadAnswers();
         private final AtomicInteger open = new AtomicInteger();
 
+        /** The connection that may send large bodies, for as long as it is open. */
+        private Optional<Channel> large = Optional.empty();
+
+        /** Collects the body of each request. The memory for all connections has a bound. */
+        private final class Bodies extends HttpObjectAggregator {
+            private final Channel channel;
+
+            Bodies(Channel channel) {
+                super(LIMIT_LARGE_BODY_BYTES);
+                this.channel = channel;
+            }
+
+            @Override
+            protected boolean isContentLengthInvalid(HttpMessage start, int limit) {
+                if (HttpUtil.isTransferEncodingChunked(start)
+                        || super.isContentLengthInvalid(start, LIMIT_BODY_BYTES)) {
+                    large = large.filter(Channel::isOpen).or(() -> Optional.of(channel));
+                    return !large.get().equals(channel)
+                            || super.isContentLengthInvalid(start, limit);
+                }
+                return false;
+            }
+        }
+
         Connections(AdminSource source) {
             this.source = source;
         }
@@ -164,7 +194,7 @@ public final class AdminServer implements AutoCloseable {
             channel.pipeline()
                     .addLast(new ReadTimeoutHandler(IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .addLast(new HttpServerCodec(LIMIT_LINE_BYTES, LIMIT_HEADER_BYTES, 8192))
-                    .addLast(new HttpObjectAggregator(LIMIT_BODY_BYTES))
+                    .addLast(new Bodies(channel))
                     .addLast(new AdminRequests(source, unread));
         }
     }

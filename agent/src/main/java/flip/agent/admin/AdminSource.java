@@ -1,6 +1,7 @@
 package flip.agent.admin;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Answers what the management socket asks of the agent. Callers wait for each answer, so the event
@@ -34,6 +35,21 @@ public interface AdminSource {
     /** Returns the first events after the one with that id, oldest first. Ask again for more. */
     List<PastEvent> events(long afterId);
 
-    /** Lets the data return that wait for a failback to this server. Returns their systems. */
-    List<String> failback();
+    /** Reports the document in force. */
+    ConfigReport config();
+
+    /**
+     * Explains where a datum belongs.
+     *
+     * @throws IllegalArgumentException when there is no such system or datum
+     */
+    Explanation explain(String system, String datum);
+
+    /**
+     * Carries out a command, without making the caller wait. It may fail with {@link OrderFailed}.
+     */
+    CompletableFuture<OrderAnswer> order(OrderRequest request);
+
+    /** Asks all servers for the ids of their keys, without making the caller wait. */
+    CompletableFuture<KeyReport> keys();
 }

@@ -34,6 +34,11 @@ public final class PlanPreview {
      * @param systems owners by system and datum
      */
     public record Answer(SortedMap<String, SortedMap<String, List<String>>> systems) {
+        /** Owners of a datum; empty if there are none. */
+        public List<String> owners(String system, String datum) {
+            return systems.getOrDefault(system, new TreeMap<>()).getOrDefault(datum, List.of());
+        }
+
         public String toJson() {
             return GSON.toJson(this);
         }

@@ -1,10 +1,5 @@
 package flip.agent.admin;
 
-import com.google.gson.FieldNamingPolicy;
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonDeserializer;
-import flip.agent.script.OutputLines;
 import java.util.List;
 import java.util.Map;
 
@@ -58,19 +53,6 @@ public record StatusReport(
         Map<String, LayersReport> layers,
         Map<String, Long> counters,
         Disk disk) {
-    private static final Gson GSON =
-            new GsonBuilder()
-                    .setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES)
-                    // Texts may come from other servers, and go to a terminal.
-                    .registerTypeAdapter(
-                            String.class,
-                            (JsonDeserializer<String>)
-                                    (text, type, context) ->
-                                            OutputLines.printable(text.getAsString()))
-                    .disableHtmlEscaping()
-                    .setPrettyPrinting()
-                    .create();
-
     /** Verdict on the cluster, as this server sees it. */
     public enum Health {
         /** All servers are up, and each datum is where the plan says. */
@@ -214,7 +196,7 @@ public record StatusReport(
 
     /** The text that is sent. */
     public String toJson() {
-        return GSON.toJson(this);
+        return Answers.write(this);
     }
 
     /**
@@ -223,11 +205,8 @@ public record StatusReport(
      * @throws com.google.gson.JsonParseException when the text is something else
      */
     public static StatusReport fromJson(String json) {
-        StatusReport report = GSON.fromJson(json, StatusReport.class);
-        if (report == null
-                || report.quorum() == null
-                || report.servers() == null
-                || report.layers() == null) {
+        StatusReport report = Answers.read(json, StatusReport.class);
+        if (report.quorum() == null || report.servers() == null || report.layers() == null) {
             throw new com.google.gson.JsonParseException("not a status");
         }
         return report;

@@ -17,6 +17,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Remark;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
+import flip.systems.catalog.Order;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,8 @@ public final class StatusReportBuilder {
      * @param diskTrouble why the persistent state cannot be written
      * @param troubles other problems that only the agent sees
      * @param warnings that last, such as those about the configuration
+     * @param fileVersion {@code version} of the configuration in force
+     * @param orders in force
      */
     public record AgentPart(
             StatusReport.AgentProcess agent,
@@ -46,11 +49,22 @@ public final class StatusReportBuilder {
             Map<String, LayersReport> layers,
             Optional<String> diskTrouble,
             List<String> troubles,
-            List<String> warnings) {}
+            List<String> warnings,
+            long fileVersion,
+            List<Order> orders) {}
 
     /** Builds the report. */
     public static StatusReport report(NodeStatus status, AgentPart agentPart) {
         List<String> problems = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(agentPart.warnings());
+        for (Order order : agentPart.orders()) {
+            if (order.kind() == Order.Kind.PAUSE) {
+                problems.add(
+                        "NOTHING FAILS OVER until `flip resume`: " + ConfigReport.sentence(order));
+            } else {
+                warnings.addAll(ConfigReport.sentences(List.of(order)));
+            }
+        }
         boolean quorum = addQuorum(status, problems);
         addServers(status, problems);
         status.systems()
@@ -60,7 +74,6 @@ public final class StatusReportBuilder {
                                         .forEach(
                                                 (id, it) ->
                                                         addGroup(status, name, id, it, problems)));
-        List<String> warnings = new ArrayList<>(agentPart.warnings());
         List<String> troubles = new ArrayList<>(agentPart.troubles());
         for (Remark remark : status.view().remarks()) {
             if (remark.fitness() != Fitness.FIT) {
@@ -114,7 +127,7 @@ public final class StatusReportBuilder {
                 status.view().generation(),
                 status.view().epoch(),
                 status.settled(),
-                status.configurationVersion(),
+                agentPart.fileVersion(),
                 new Quorum(status.quorum(), status.reachedVoters(), status.voters()),
                 new Lease(status.leased(), status.leaseLeft().toMillis()),
                 status.waitingFor().orElse(""),
@@ -169,7 +182,7 @@ public final class StatusReportBuilder {
             case DISK -> own ? "" : "cannot write to its disk: its vote is missing";
             case DETOUR -> "reaches another server only through a third: a link is cut";
             case OTHER_FILE ->
-                    "has a configuration file that is not in force: raise its `version`, and reload";
+                    "has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it";
         };
     }
 

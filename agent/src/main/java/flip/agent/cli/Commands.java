@@ -9,12 +9,15 @@ import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
 import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
+import flip.agent.cli.orders.OrderCommands;
 import flip.agent.config.FlipVersion;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,6 +43,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  flip demo          shows three servers at work on this machine",
             "  flip init          configures a cluster of your own",
+            "  flip drain web1    empties a server; `flip undrain web1` fills it again",
             "  flip help status   explains a command, with an example"
         })
 public final class Commands implements Runnable {
@@ -66,26 +70,31 @@ public final class Commands implements Runnable {
     /** Runs one command on the given streams, and returns the exit code. */
     public static int run(String[] arguments, Agents agents, PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(new Commands());
-        for (Object command :
-                Arrays.asList(
-                        new InitCommand(System.in, () -> TextColors.isTerminal(0)),
-                        new ImportCommand(),
-                        new StatusCommand(),
-                        new EventsCommand(),
-                        new PlanCommand(),
-                        new FailbackCommand(),
-                        new DoctorCommand(),
-                        new ValidateCommand(),
-                        new KeygenCommand(),
-                        new AgentCommand(agents),
-                        new ReleaseCommand(stateDirectory()),
-                        new RecoverCommand(System.in),
-                        new DebugCommand(),
-                        new DemoCommand(),
-                        new HelpCommand(),
-                        new ManualCommand())) {
-            line.addSubcommand(command);
+        List<Object> commands = new ArrayList<>();
+        Collections.addAll(
+                commands,
+                new InitCommand(System.in, () -> TextColors.isTerminal(0)),
+                new ImportCommand(),
+                new StatusCommand(),
+                new EventsCommand(),
+                new PlanCommand());
+        // Monitoring asks for the status again and again, and each command takes time to set up.
+        if (arguments.length == 0 || !List.of("status", "release").contains(arguments[0])) {
+            commands.addAll(OrderCommands.all(System.in));
         }
+        Collections.addAll(
+                commands,
+                new DoctorCommand(),
+                new ValidateCommand(),
+                new KeygenCommand(),
+                new AgentCommand(agents),
+                new ReleaseCommand(stateDirectory()),
+                new RecoverCommand(System.in),
+                new DebugCommand(),
+                new DemoCommand(),
+                new HelpCommand(),
+                new ManualCommand());
+        commands.forEach(line::addSubcommand);
         line.setOut(out)
                 .setErr(err)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))

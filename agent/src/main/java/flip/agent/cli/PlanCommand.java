@@ -105,15 +105,9 @@ final class PlanCommand implements Callable<Integer> {
                                                                 : named(servers),
                                                         textColors.warning(
                                                                 moved(
-                                                                        owners(now, system, datum),
+                                                                        now.owners(system, datum),
                                                                         servers)))));
         return table;
-    }
-
-    private static List<String> owners(PlanPreview.Answer answer, String system, String datum) {
-        return answer.systems()
-                .getOrDefault(system, new java.util.TreeMap<>())
-                .getOrDefault(datum, List.of());
     }
 
     private static String moved(List<String> before, List<String> after) {

@@ -1,11 +1,14 @@
 package flip.agent.config;
 
+import com.google.common.collect.ImmutableList;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.Document;
+import java.util.Optional;
 
 /**
  * Reads the cluster's part of a configuration, as it is for one server: a text that a quorum agreed
@@ -16,11 +19,35 @@ import flip.systems.catalog.CatalogReader;
 public record AgreedCatalogReader(ServerId self) implements CatalogReader {
     @Override
     public Catalog read(String text) {
-        Problems problems = new Problems("the cluster's configuration", text, false);
+        return Document.read(
+                text,
+                part -> read(new Problems("the cluster's configuration", part, false), false));
+    }
+
+    /**
+     * Reads a configuration that is about to be proposed, with all checks of the cluster's part of
+     * a file. Keys of one server may be there, or not.
+     *
+     * @param problems has the text, and gets all problems
+     * @throws IllegalArgumentException with each error on a line of its own
+     */
+    public Catalog check(Problems problems) {
+        return read(problems, true);
+    }
+
+    private Catalog read(Problems problems, boolean isNew) {
         return JsonParser.parse(problems)
                 .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
-                .map(ClusterConfigReader::new)
-                .flatMap(cluster -> cluster.catalog(cluster.servers(), self))
+                .flatMap(
+                        fields -> {
+                            ClusterConfigReader cluster = new ClusterConfigReader(fields);
+                            ImmutableList<ServerEntry> servers = cluster.servers();
+                            Optional<Catalog> catalog = cluster.catalog(servers, self);
+                            if (isNew) {
+                                new AddressSystems(fields, servers).check();
+                            }
+                            return catalog.filter(it -> !problems.hasErrors());
+                        })
                 .orElseThrow(() -> new IllegalArgumentException(Problem.errors(problems.all())));
     }
 }

@@ -9,6 +9,7 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.Catalog;
+import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.Optional;
 
@@ -49,7 +50,15 @@ final class ClusterConfigReader {
                             Roster.of(servers.stream().map(ServerEntry::server).toList()),
                             timing.get(),
                             text);
-            return Optional.of(new Catalog(configuration, systems));
+            ImmutableSortedMap<ServerId, Integer> weights =
+                    servers.stream()
+                            .filter(entry -> entry.weight() != 1)
+                            .collect(
+                                    ImmutableSortedMap.toImmutableSortedMap(
+                                            ServerId::compareTo,
+                                            ServerEntry::id,
+                                            ServerEntry::weight));
+            return Optional.of(new Catalog(configuration, systems, weights, Revision.FIRST));
         } catch (IllegalArgumentException e) {
             problems.error(SourcePosition.WHOLE, String.valueOf(e.getMessage()), "");
             return Optional.empty();

@@ -1,60 +1,125 @@
 package flip.agent.config;
 
-import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problems;
-import java.util.ArrayList;
+import flip.systems.catalog.Document;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Keys in which two configuration texts differ. */
+/** Differences between agreed texts. Data and a server's systems count one by one. */
 public final class ConfigDifferences {
-    /** Most keys that are named. With more of them, a reader compares the files. */
+    /** Most keys that are named in a sentence. With more of them, a reader compares the files. */
     private static final int MOST_NAMED = 5;
 
-    private final List<String> paths = new ArrayList<>();
+    private static final String VERSION = "version";
 
     private ConfigDifferences() {}
 
-    /** Lists the paths of the keys that differ between two agreed texts, for a sentence. */
+    /** Lists the paths of the keys that differ, for a sentence. */
     public static String between(String one, String other) {
-        ConfigDifferences differences = new ConfigDifferences();
-        differences.compare("", parsed(one), parsed(other));
-        return differences.sentence();
+        return sentence(List.copyOf(differing(values(one), values(other))));
     }
 
-    private static Optional<Json> parsed(String text) {
-        return JsonParser.parse(new Problems("the cluster's configuration", text, false));
+    /** A line for each value that is added, removed or changed. The version does not count. */
+    public static List<String> lines(String before, String after) {
+        Map<String, String> old = values(before);
+        Map<String, String> now = values(after);
+        return differing(old, now).stream()
+                .filter(path -> !path.equals(VERSION))
+                .map(path -> line(path, old, now))
+                .toList();
     }
 
-    /** Compares objects key by key, and lists as a whole. */
-    private void compare(String path, Optional<Json> one, Optional<Json> other) {
-        if (one.isPresent()
-                && other.isPresent()
-                && one.get() instanceof Json.Members these
-                && other.get() instanceof Json.Members those) {
-            TreeSet<String> keys = new TreeSet<>();
-            these.members().forEach(member -> keys.add(member.key()));
-            those.members().forEach(member -> keys.add(member.key()));
-            for (String key : keys) {
-                compare(path.isEmpty() ? key : path + "." + key, these.find(key), those.find(key));
+    private static String line(String path, Map<String, String> old, Map<String, String> now) {
+        if (old.containsKey(path) && now.containsKey(path)) {
+            return "~ " + path + ": " + old.get(path) + " -> " + now.get(path);
+        }
+        String value = old.getOrDefault(path, now.getOrDefault(path, ""));
+        return (now.containsKey(path) ? "+ " : "- ") + path + (value.isEmpty() ? "" : ": " + value);
+    }
+
+    /**
+     * Paths that have changed since {@code base}, and that the file would change back.
+     *
+     * @param base text from which the file was made
+     */
+    public static List<String> reverted(String base, String inForce, String file) {
+        Map<String, String> old = values(base);
+        Map<String, String> wanted = values(file);
+        return differing(old, values(inForce)).stream()
+                .filter(
+                        path ->
+                                !path.equals(VERSION)
+                                        && Objects.equals(old.get(path), wanted.get(path)))
+                .toList();
+    }
+
+    /** The first items, and the number of the others. */
+    public static String sentence(List<String> items) {
+        int named = Math.min(items.size(), MOST_NAMED);
+        int more = items.size() - named;
+        return String.join(", ", items.subList(0, named))
+                + (more == 0 ? "" : " and " + more + " more");
+    }
+
+    private static Set<String> differing(Map<String, String> one, Map<String, String> other) {
+        Set<String> equal = Maps.difference(one, other).entriesInCommon().keySet();
+        return new TreeSet<>(Sets.difference(Sets.union(one.keySet(), other.keySet()), equal));
+    }
+
+    /** Each value by its path. An item that is only a name has an empty value. */
+    private static Map<String, String> values(String text) {
+        Map<String, String> values = new TreeMap<>();
+        JsonParser.parse(
+                        new Problems("the cluster's configuration", Document.filePart(text), false))
+                .ifPresent(root -> add("", root, values));
+        return values;
+    }
+
+    private static void add(String path, Json value, Map<String, String> values) {
+        if (value instanceof Json.Members object) {
+            for (Json.Member member : object.members()) {
+                add(
+                        path.isEmpty() ? member.key() : path + "." + member.key(),
+                        member.value(),
+                        values);
             }
-        } else if (!text(one).equals(text(other))) {
-            paths.add(path);
+        } else if (value instanceof Json.Items list && isSet(path)) {
+            list.items().forEach(item -> addItem(path, item, values));
+        } else {
+            values.put(path, CanonicalJson.of(value));
         }
     }
 
-    private static Optional<String> text(Optional<Json> value) {
-        return value.map(CanonicalJson::of);
+    private static boolean isSet(String path) {
+        return !path.contains(".config.")
+                && (path.endsWith(".data") || path.endsWith(".group") || path.endsWith(".systems"));
     }
 
-    private String sentence() {
-        ImmutableList<String> named =
-                paths.stream().limit(MOST_NAMED).collect(ImmutableList.toImmutableList());
-        int more = paths.size() - named.size();
-        return String.join(", ", named) + (more == 0 ? "" : " and " + more + " more");
+    private static void addItem(String path, Json item, Map<String, String> values) {
+        String here = path + "[" + name(item) + "]";
+        values.put(here, "");
+        if (item instanceof Json.Members object) {
+            object.members().stream()
+                    .filter(member -> !member.key().equals("id"))
+                    .forEach(member -> add(here + "." + member.key(), member.value(), values));
+        }
+    }
+
+    private static String name(Json item) {
+        return item instanceof Json.Members object
+                ? object.find("id")
+                        .or(() -> object.items("group").stream().findFirst())
+                        .map(ConfigDifferences::name)
+                        .orElse("")
+                : item.scalar().orElse("");
     }
 }

@@ -8,6 +8,7 @@ import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
+import flip.systems.placement.Draft;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -36,37 +37,57 @@ public final class ConfigurationFile {
      * @param strict true if keys without an effect are errors
      */
     public static ReadResult read(Path file, LocalIdSource self, boolean strict) {
+        try {
+            return read(text(file), file, self, strict);
+        } catch (Unreadable e) {
+            return refused(file, String.valueOf(e.getMessage()), e.remedy());
+        }
+    }
+
+    /** A file that cannot be read as text. The message says why. */
+    public static final class Unreadable extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final String remedy;
+
+        private Unreadable(String what, String remedy) {
+            super(what);
+            this.remedy = remedy;
+        }
+
+        public String remedy() {
+            return remedy;
+        }
+    }
+
+    /** The text of a file, without a byte order mark. */
+    public static String text(Path file) throws Unreadable {
         if (Files.isDirectory(file)) {
-            return refused(
-                    file,
-                    "this is a folder, not a file",
-                    "Name the file in it, such as flip.json.");
+            throw new Unreadable(
+                    "this is a folder, not a file", "Name the file in it, such as flip.json.");
         }
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = ByteStreams.limit(in, LARGEST_BYTES + 1L).readAllBytes();
             if (bytes.length > LARGEST_BYTES) {
-                return refused(file, "the file has more than " + LARGEST_BYTES + " bytes", "");
+                throw new Unreadable("the file has more than " + LARGEST_BYTES + " bytes", "");
             }
             String text =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return read(text, file, self, strict);
+            return text.startsWith("\ufeff") ? text.substring(1) : text;
         } catch (NoSuchFileException e) {
-            return refused(
-                    file,
+            throw new Unreadable(
                     "there is no such file",
                     "Correct its path, or write the file with `flip init`.");
         } catch (AccessDeniedException e) {
-            return refused(
-                    file,
+            throw new Unreadable(
                     "user "
                             + System.getProperty("user.name")
                             + " is not permitted to read the file",
                     "Run this as root, or as the user of the agent.");
         } catch (CharacterCodingException e) {
-            return refused(file, "the file is not UTF-8 text", "Save it as UTF-8.");
+            throw new Unreadable("the file is not UTF-8 text", "Save it as UTF-8.");
         } catch (IOException e) {
-            return refused(
-                    file,
+            throw new Unreadable(
                     "the file cannot be read: " + e.getMessage(),
                     "Correct the cause, or the path.");
         }
@@ -131,7 +152,7 @@ public final class ConfigurationFile {
                         own.bind().orElse(here.host()),
                         own.adminSocket()
                                 .orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone)),
-                        catalog.get(),
+                        Draft.first(catalog.get()),
                         safety.problems(servers, own.bind())));
     }
 

@@ -12,9 +12,11 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.SystemSpec;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Reads {@code data} of one system. */
 final class DataReader {
@@ -61,7 +63,7 @@ final class DataReader {
         for (Json item : items) {
             if (item instanceof Json.Text text) {
                 datum(text.value(), text.position(), config)
-                        .flatMap(datum -> single(datum, text.position(), Optional.empty()))
+                        .flatMap(datum -> single(datum, text.position(), ImmutableList.of()))
                         .ifPresent(groups::add);
             } else if (item instanceof Json.Members) {
                 JsonFields.of(item, ConfigKeys.DATUM, problems)
@@ -78,14 +80,14 @@ final class DataReader {
     }
 
     private Optional<DataGroup> dataGroup(JsonFields fields) {
-        Optional<ServerId> preferred = preferred(fields);
+        ImmutableList<ServerId> preferred = preferred(fields);
         return fields.has("group")
                 ? group(fields, preferred)
                 : datum(fields, EXAMPLE, config)
                         .flatMap(datum -> single(datum, fields.place("id"), preferred));
     }
 
-    private Optional<DataGroup> group(JsonFields fields, Optional<ServerId> preferred) {
+    private Optional<DataGroup> group(JsonFields fields, ImmutableList<ServerId> preferred) {
         if (kind != SystemSpec.Kind.SHARD) {
             fields.refuse(
                     "group",
@@ -129,23 +131,34 @@ final class DataReader {
             return groups;
         }
         ImmutableList.Builder<Datum> data = ImmutableList.builder();
-        TreeSet<ServerId> preferred = new TreeSet<>();
+        Set<ImmutableList<ServerId>> preferred = new LinkedHashSet<>();
         for (DataGroup group : groups) {
             data.addAll(group.data());
-            group.preferred().ifPresent(preferred::add);
+            preferred.add(group.preferred());
         }
+        preferred.remove(ImmutableList.<ServerId>of());
         if (preferred.size() > 1) {
             problems.error(
                     seen.firstEntry().getValue(),
-                    "data of singleton " + system + " prefer different servers: " + preferred,
+                    "data of singleton "
+                            + system
+                            + " prefer different servers: "
+                            + preferred.stream()
+                                    .flatMap(ImmutableList::stream)
+                                    .distinct()
+                                    .sorted()
+                                    .toList(),
                     "They move together: prefer one server only.");
         }
         return ImmutableList.of(
-                new DataGroup(system, data.build(), preferred.stream().findFirst()));
+                new DataGroup(
+                        system,
+                        data.build(),
+                        preferred.stream().findFirst().orElse(ImmutableList.of())));
     }
 
     private Optional<DataGroup> single(
-            Datum datum, SourcePosition position, Optional<ServerId> preferred) {
+            Datum datum, SourcePosition position, ImmutableList<ServerId> preferred) {
         return isNewGroupName(datum.id(), position)
                 ? Optional.of(new DataGroup(datum.id(), ImmutableList.of(datum), preferred))
                 : Optional.empty();
@@ -163,26 +176,41 @@ final class DataReader {
         return first == null;
     }
 
-    private Optional<ServerId> preferred(JsonFields fields) {
-        String name =
-                fields.text("prefer", "Write the id of a server, such as \"flip1\".").orElse("");
-        if (name.isEmpty()) {
-            return Optional.empty();
-        }
-        if (kind == SystemSpec.Kind.REPLICATE) {
+    /** Reads one id, or a list of them. */
+    private ImmutableList<ServerId> preferred(JsonFields fields) {
+        Optional<Json> written = fields.object().find("prefer");
+        if (written.isPresent() && kind == SystemSpec.Kind.REPLICATE) {
             fields.refuse(
                     "prefer",
                     "data of a replicated system cannot prefer a server",
                     "Remove it: they are on every server of the system.");
+            return ImmutableList.of();
+        }
+        return written.stream()
+                .flatMap(
+                        it -> it instanceof Json.Items list ? list.items().stream() : Stream.of(it))
+                .flatMap(it -> carrier(it).stream())
+                .distinct()
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    private Optional<ServerId> carrier(Json value) {
+        String name = value.as(Json.Text.class).map(Json.Text::value).orElse("");
+        if (name.isEmpty()) {
+            problems.error(
+                    value.position(),
+                    "prefer must be the id of a server, or a list of ids, not "
+                            + ProblemText.shown(value),
+                    "Write \"flip1\", or [\"flip1\", \"flip2\"].");
         } else if (!servers.contains(name)) {
-            fields.refuse(
-                    "prefer",
+            problems.error(
+                    value.position(),
                     "there is no server " + ProblemText.quoted(name),
                     ProblemText.didYouMean(
                             name, servers, "The servers are " + ProblemText.list(servers) + "."));
         } else if (!carriers.contains(name)) {
-            fields.refuse(
-                    "prefer",
+            problems.error(
+                    value.position(),
                     "server " + name + " does not carry system " + system,
                     "Add "
                             + ProblemText.quoted(system)

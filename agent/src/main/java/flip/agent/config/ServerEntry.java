@@ -9,10 +9,12 @@ import flip.membership.protocol.ServerId;
  * One server of the configuration.
  *
  * @param server as the membership needs it
+ * @param weight its share of the data
  * @param systems that the server carries
  * @param overrides of the systems' configs on this server, by system
  */
-record ServerEntry(Server server, ImmutableList<String> systems, Json.Members overrides) {
+record ServerEntry(
+        Server server, int weight, ImmutableList<String> systems, Json.Members overrides) {
     ServerId id() {
         return server.id();
     }

@@ -26,6 +26,8 @@ final class ServersReader {
     /** Port that stands in for a wrong one, so that the rest can still be checked. */
     private static final long ANY_PORT = 1;
 
+    private static final long MOST_WEIGHT = 1000;
+
     private final JsonFields file;
     private final Problems problems;
 
@@ -95,7 +97,6 @@ final class ServersReader {
         if (ip.isPresent() && port.isPresent()) {
             checkOnlyOne(id, ip.get(), port.get(), fields.place("port"));
         }
-        checkWeight(fields);
         Server server =
                 new Server(
                         id,
@@ -105,7 +106,8 @@ final class ServersReader {
                                 .orElse((long) Server.LAST)
                                 .intValue(),
                         fields.flag("voter").orElse(true));
-        return new ServerEntry(server, systems(fields), overrides(fields));
+        int weight = fields.whole("weight", 1, MOST_WEIGHT).orElse(1L).intValue();
+        return new ServerEntry(server, weight, systems(fields), overrides(fields));
     }
 
     private void checkOnlyOne(ServerId id, String ip, long port, SourcePosition position) {
@@ -116,17 +118,6 @@ final class ServersReader {
                     position,
                     "server " + id + " has the same ip and port as another server: " + endpoint,
                     "The other one is in line " + first.line() + ". Give each its own port.");
-        }
-    }
-
-    private void checkWeight(JsonFields fields) {
-        Optional<Json> weight = fields.object().find("weight");
-        if (weight.isPresent()
-                && !(weight.get() instanceof Json.Amount number && number.spelling().equals("1"))) {
-            fields.refuse(
-                    "weight",
-                    "this version supports no \"weight\" other than 1",
-                    "Remove it, or write 1. All servers get equally many data.");
         }
     }
 

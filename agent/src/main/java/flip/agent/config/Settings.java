@@ -19,7 +19,7 @@ import org.slf4j.event.Level;
  * @param pluginsDir folder of the plugins; it may be missing
  * @param bindHost address on which to listen, or a name of this host
  * @param adminSocket path of the management socket
- * @param catalog the cluster's part
+ * @param catalog the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
  */
 public record Settings(

@@ -118,7 +118,7 @@ public final class StateFile implements AutoCloseable {
         return load(file);
     }
 
-    private static void checkOwner(Path file) throws DataDirRefused {
+    static void checkOwner(Path file) throws DataDirRefused {
         Optional<FileAccess> foreign = FileAccess.of(file).filter(FileAccess::isForeign);
         if (foreign.isPresent()) {
             throw new DataDirRefused(

@@ -37,7 +37,7 @@ final class ChangeHooks {
 
     /** Starts the runs that are due. */
     void start() {
-        if (waiting.isEmpty()) {
+        if (waiting.isEmpty() || node.plan().revision().isPaused()) {
             return;
         }
         waiting.values().removeIf(Map::isEmpty);

@@ -73,7 +73,7 @@ final class DatumChecks {
             planned.remove(run);
             return;
         }
-        if (running.count(name.system()) >= MOST) {
+        if (running.count(name.system()) >= MOST || node.plan().revision().isPaused()) {
             node.after(WAIT, () -> check(name, run));
             return;
         }

@@ -6,6 +6,7 @@ import flip.systems.RunOutcome;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ public final class HealthChecks {
     private final Map<Key, Future<?>> running = new HashMap<>();
     private final Map<String, SystemHealth> systems = new TreeMap<>();
     private boolean begun;
+    private Revision revision = Revision.FIRST;
     private final NodeAccess node;
 
     public HealthChecks(NodeAccess node) {
@@ -36,6 +38,14 @@ public final class HealthChecks {
 
     /** Starts the checks of a catalog, and ends all others. Unchanged ones go on. */
     public void use(Catalog catalog) {
+        // An operator's failback ends the pause of a server that flapped.
+        systems.forEach(
+                (system, health) -> {
+                    if (catalog.revision().hasFailbackSince(revision, system)) {
+                        health.endPause();
+                    }
+                });
+        revision = catalog.revision();
         Set<Key> ended = new HashSet<>(running.keySet());
         for (SystemSpec spec : catalog.systems().values()) {
             for (HealthCheck check : spec.supervision().health()) {
@@ -124,11 +134,6 @@ public final class HealthChecks {
     /** Reason of each check that does not pass. */
     public List<String> reasons() {
         return systems.values().stream().flatMap(SystemHealth::reasons).toList();
-    }
-
-    /** Ends the pause of a server that flapped. Returns whether there was one. */
-    public boolean endPause(String system) {
-        return of(system).endPause();
     }
 
     /** Ends all checks. */

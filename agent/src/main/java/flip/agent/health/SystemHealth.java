@@ -107,10 +107,8 @@ final class SystemHealth {
         return told.filter(it -> it.fitness() == Fitness.UNFIT).isPresent();
     }
 
-    /** Ends the pause of a server that flapped. Returns whether there was one. */
-    boolean endPause() {
-        boolean paused = findings.containsKey(flapPause);
+    /** Ends the pause of a server that flapped. */
+    void endPause() {
         forget(flapPause);
-        return paused;
     }
 }

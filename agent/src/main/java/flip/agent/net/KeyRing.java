@@ -3,6 +3,7 @@ package flip.agent.net;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -20,6 +21,8 @@ public final class KeyRing {
     private static final byte[] EXTRACT_SALT = ascii("flip sealing 1");
     private static final byte[] FINGERPRINT = ascii("flip key fingerprint");
     private static final byte[] DATAGRAM_KEY = ascii("flip datagram key");
+    private static final byte[] ID = ascii("flip key id");
+    private static final int ID_BYTES = 4;
 
     private final List<Key> keys;
 
@@ -45,6 +48,11 @@ public final class KeyRing {
 
     public static KeyRing of(String secret) {
         return of(List.of(secret));
+    }
+
+    /** Short name of a secret, for people and for the agreed document. */
+    public static String id(String secret) {
+        return HexFormat.of().formatHex(expand(Key.of(secret).pseudoRandomKey, ID), 0, ID_BYTES);
     }
 
     Key sealing() {

@@ -26,7 +26,7 @@ public final class Opener {
      */
     static final int LIMIT_SUB_KEYS = 256;
 
-    private final KeyRing keys;
+    private KeyRing keys;
     private final Cipher cipher = Envelope.cipher();
 
     /** Keys of the sending processes, by the first bytes of their packets, salt included. */
@@ -34,6 +34,12 @@ public final class Opener {
 
     public Opener(KeyRing keys) {
         this.keys = keys;
+    }
+
+    /** Takes another ring. What was derived from a removed key must not open anything more. */
+    void use(KeyRing others) {
+        keys = others;
+        subKeys.clear();
     }
 
     /**

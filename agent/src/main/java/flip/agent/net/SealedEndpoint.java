@@ -43,7 +43,7 @@ public final class SealedEndpoint implements AutoCloseable {
     private final EventLoop loop;
     private final InetSocketAddress at;
     private final NetworkEventLog counts = new NetworkEventLog(System::nanoTime, log::warn);
-    private final KeyRing keys;
+    private final Opener opener;
 
     private final InboundTransfers inboundTransfers;
     private final OutboundTransfers outboundTransfers;
@@ -51,6 +51,7 @@ public final class SealedEndpoint implements AutoCloseable {
     private final DatagramSockets udp;
     private final Channel tcp;
     private final Future<?> flushing;
+    private KeyRing keys;
     private Sealer sealer;
 
     private SealedEndpoint(
@@ -64,7 +65,7 @@ public final class SealedEndpoint implements AutoCloseable {
         this.at = at;
         this.keys = keys;
         this.sealer = new Sealer(keys, new SecureRandom());
-        Opener opener = new Opener(keys);
+        this.opener = new Opener(keys);
         warmUp(sealer, opener);
         PayloadIntake payloadIntake = new PayloadIntake(opener, payloadReceiver, counts);
         this.udp = new DatagramSockets((IoEventLoop) loop, at, payloadIntake, counts);
@@ -135,6 +136,13 @@ public final class SealedEndpoint implements AutoCloseable {
      */
     public void renewSalt() {
         sealer = new Sealer(keys, new SecureRandom());
+    }
+
+    /** Seals and opens with these keys from now on. Only on the event loop. */
+    public void use(KeyRing others) {
+        keys = others;
+        opener.use(others);
+        renewSalt();
     }
 
     /**

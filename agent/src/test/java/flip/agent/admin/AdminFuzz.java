@@ -21,7 +21,7 @@ public final class AdminFuzz {
 
     private AdminFuzz() {}
 
-    private record Source() implements AdminSource {
+    private record Source() implements NoOrders {
         @Override
         public StatusReport status() {
             return Reports.of(Health.DEGRADED);
@@ -37,11 +37,6 @@ public final class AdminFuzz {
 
         @Override
         public List<PastEvent> events(long afterId) {
-            return List.of();
-        }
-
-        @Override
-        public List<String> failback() {
             return List.of();
         }
 

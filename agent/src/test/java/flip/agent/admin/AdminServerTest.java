@@ -32,7 +32,7 @@ class AdminServerTest {
 
     private final List<AdminServer> servers = new ArrayList<>();
 
-    private static final class Fixed implements AdminSource {
+    private static final class Fixed implements NoOrders {
         private final Health health;
 
         Fixed(Health health) {
@@ -54,11 +54,6 @@ class AdminServerTest {
 
         @Override
         public List<PastEvent> events(long afterId) {
-            return List.of();
-        }
-
-        @Override
-        public List<String> failback() {
             return List.of();
         }
 
@@ -191,7 +186,7 @@ class AdminServerTest {
                 send(
                         socket,
                         "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: "
-                                + (AdminServer.LIMIT_BODY_BYTES + 1)
+                                + (AdminServer.LIMIT_LARGE_BODY_BYTES + 1)
                                 + "\r\n\r\n");
 
         assertThat(garbage).startsWith("HTTP/1.1 400");

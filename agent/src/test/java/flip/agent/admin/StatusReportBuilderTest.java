@@ -91,6 +91,8 @@ class StatusReportBuilderTest {
                         layers,
                         diskTrouble,
                         List.of(),
+                        List.of(),
+                        status.configurationVersion(),
                         List.of()));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import com.google.gson.JsonParser;
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.AdminSource;
+import flip.agent.admin.NoOrders;
 import flip.agent.admin.PastEvent;
 import flip.agent.admin.RecoveryReport;
 import flip.agent.admin.Reports;
@@ -58,9 +59,9 @@ class CommandsTest {
 
         assertThat(ended.code()).isZero();
         assertThat(ended.out())
-                .contains("init", "status", "agent", "release", "demo", "help")
+                .contains("init", "status", "drain", "explain", "agent", "release", "demo", "help")
                 .doesNotContain("manual");
-        assertThat(ended.out().lines()).hasSizeLessThan(34);
+        assertThat(ended.out().lines()).hasSizeLessThan(50);
     }
 
     @ParameterizedTest
@@ -316,7 +317,7 @@ class CommandsTest {
     }
 
     private static AdminSource source(Health health) {
-        return new AdminSource() {
+        return new NoOrders() {
             @Override
             public StatusReport status() {
                 return Reports.of(health);
@@ -329,11 +330,6 @@ class CommandsTest {
 
             @Override
             public List<PastEvent> events(long afterId) {
-                return List.of();
-            }
-
-            @Override
-            public List<String> failback() {
                 return List.of();
             }
 

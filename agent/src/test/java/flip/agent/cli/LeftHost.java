@@ -18,6 +18,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.membership.wire.Wire;
+import flip.systems.catalog.Document;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -118,7 +119,7 @@ final class LeftHost {
 
     /** Writes a state file by which the addresses may be held on each of the interfaces. */
     void remember(String server, List<String> addresses, String... interfaces) throws IOException {
-        String text = agreed(Documented.in(folder));
+        String text = Document.filePart(agreed(Documented.in(folder)));
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
         for (String one : interfaces) {
             parts.add(

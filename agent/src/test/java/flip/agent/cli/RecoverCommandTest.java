@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.AdminSource;
+import flip.agent.admin.NoOrders;
 import flip.agent.admin.PastEvent;
 import flip.agent.admin.RecoveryReport;
 import flip.agent.admin.StatusReport;
@@ -42,7 +43,7 @@ class RecoverCommandTest {
      */
     private AdminSource agent(RecoveryReport... reports) {
         Queue<RecoveryReport> left = new ArrayDeque<>(List.of(reports));
-        return new AdminSource() {
+        return new NoOrders() {
             @Override
             public StatusReport status() {
                 throw new AssertionError("nobody asks for the status");
@@ -55,11 +56,6 @@ class RecoverCommandTest {
 
             @Override
             public List<PastEvent> events(long afterId) {
-                return List.of();
-            }
-
-            @Override
-            public List<String> failback() {
                 return List.of();
             }
 

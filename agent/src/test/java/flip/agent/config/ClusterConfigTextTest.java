@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -9,6 +10,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
+import flip.systems.catalog.Document;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -43,7 +45,7 @@ class ClusterConfigTextTest {
 
     @Test
     void theDocumentedFileHasThisText() {
-        assertThat(text(Fixtures.documented()))
+        assertThat(Document.filePart(text(Fixtures.documented())))
                 .isEqualTo(
                         "{\"cluster\":{\"config\":{},\"system\":{\"ip\":{\"alive\":\"ip_up\","
                                 + "\"config\":{\"interface\":\"lo0\"},"
@@ -60,8 +62,11 @@ class ClusterConfigTextTest {
 
     @Test
     void theDigestDoesNotChangeUnnoticed() {
-        assertThat(Fixtures.catalog(Fixtures.documented()).configuration().digest())
-                .isEqualTo(-3577944787459893294L);
+        ClusterConfig first = Fixtures.catalog(Fixtures.documented()).configuration();
+
+        assertThat(first.file().digest()).isEqualTo(-3577944787459893294L);
+        assertThat(first.digest()).isEqualTo(4043784029232022555L);
+        assertThat(first.text()).endsWith("\n--\nrevision\t0\t\t\nhomes\tip\t0001\t0100\n");
     }
 
     @Test
@@ -122,7 +127,7 @@ class ClusterConfigTextTest {
 
         assertThat(text)
                 .contains("\"interface\":\"l\\u00f6\\u00f6 \\u0007 \\ud83d\\ude00\"")
-                .matches("[ -~]*");
+                .matches("[ -~\t\n]*");
     }
 
     @Test
@@ -160,6 +165,28 @@ class ClusterConfigTextTest {
 
         assertThat(Fixtures.problems(large))
                 .contains("a merged config may have at most 32768 characters");
+    }
+
+    /** Such a text may come from the network, or from a damaged disk. */
+    @Test
+    void aDamagedDocumentIsReadOrRefusedWithAReason() {
+        Catalog first = Fixtures.catalog(Fixtures.documented());
+        String lines = "key\tab\norder\tBAN\tflip\tip\t\troot\t1\t2\twhy\nhomes";
+        String text = first.configuration().text().replace("homes", lines);
+        int begin = Document.filePart(text).length();
+        Catalog file = new AgreedCatalogReader(new ServerId("flip")).read(text.substring(0, begin));
+        Catalog whole = Document.read(text, part -> file);
+        assertThat(whole.configuration().text()).isEqualTo(text);
+
+        for (int at = begin; at < text.length(); at++) {
+            for (String other : List.of("", "\t", "\n", "-", "f", "+", "\0", "9".repeat(20))) {
+                String damaged = text.substring(0, at) + other + text.substring(at + 1);
+                Throwable thrown = catchThrowable(() -> Document.read(damaged, part -> file));
+                if (thrown != null) {
+                    assertThat(thrown).as(damaged).isInstanceOf(IllegalArgumentException.class);
+                }
+            }
+        }
     }
 
     private static String text(String file) {

@@ -29,11 +29,12 @@ class ConfigDifferencesTest {
     }
 
     @Test
-    void aListDiffersAsAWhole() {
+    void dataDifferOneByOne() {
         assertThat(
                         ConfigDifferences.between(
                                 documented("192.168.0.2", "192.168.0.3"), documented()))
-                .isEqualTo("cluster.system.ip.data");
+                .isEqualTo(
+                        "cluster.system.ip.data[192.168.0.2], cluster.system.ip.data[192.168.0.3]");
     }
 
     @Test

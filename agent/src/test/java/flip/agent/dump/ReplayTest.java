@@ -198,7 +198,7 @@ class ReplayTest {
                         new Event.Lost("a system", "", text),
                         new Event.Found("a system", text),
                         new Event.Failed("a system", "", text),
-                        new Event.Failback(text),
+                        new Event.Propose(7, text),
                         new Event.ContactsFound(text),
                         new Event.Fenced(new Fence(text, new ServerId("b"), new Incarnation(1, 2))),
                         new Event.Checked(text, Fitness.UNFIT, "no carrier"),

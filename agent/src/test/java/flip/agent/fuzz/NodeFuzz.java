@@ -52,7 +52,9 @@ public final class NodeFuzz {
                     house.step(
                             switch (choices.below(3)) {
                                 case 0 -> new Event.ClockJumped();
-                                case 1 -> new Event.ConfigRead(choices.of(FuzzTexts.ALL));
+                                case 1 ->
+                                        new Event.Propose(
+                                                choices.below(3), choices.of(FuzzTexts.ALL));
                                 default -> new Event.Leave();
                             });
             default -> {

@@ -21,6 +21,7 @@ public final class Checks {
     private final OneViewPerEpoch views = new OneViewPerEpoch(chosenViews);
     private List<Invariant> everywhere;
     private final QuorumAgreed quorum;
+    private final OrdersLast orders;
     private long count;
 
     /** Creates all invariants, which compare what servers do with the truth. */
@@ -29,6 +30,7 @@ public final class Checks {
         noLoss = new NoLoss(truth, chosenViews);
         tables = new DocumentedTables(truth);
         quorum = new QuorumAgreed(truth, chosenViews);
+        orders = new OrdersLast(truth);
         everywhere =
                 List.of(
                         views,
@@ -41,6 +43,7 @@ public final class Checks {
                         new LeaseIsOver(truth),
                         new NoRevival(),
                         new FitComesFirst(truth),
+                        orders,
                         new LeaseOutweighsRivals(truth));
     }
 
@@ -49,7 +52,10 @@ public final class Checks {
      * control is caught only by the harm that it does.
      */
     public void byHarmOnly() {
-        everywhere = everywhere.stream().filter(invariant -> invariant != quorum).toList();
+        everywhere =
+                everywhere.stream()
+                        .filter(invariant -> invariant != quorum && invariant != orders)
+                        .toList();
         views.onlyCompared();
     }
 
@@ -130,6 +136,11 @@ public final class Checks {
     /** The check of I9, for the documented example. */
     public DocumentedTables tables() {
         return tables;
+    }
+
+    /** The check of I14, which must know what each document was made from. */
+    public OrdersLast orders() {
+        return orders;
     }
 
     /** Number of events that were shown to invariants. */

@@ -26,28 +26,34 @@ final class FitComesFirst implements Invariant {
     public void running(ServerId server, Run run, NodeStatus status) {
         long version = status.view().configVersion().version();
         NodeStatus.SystemStatus system = status.systems().get(run.system());
-        if (system == null || version != status.configurationVersion()) {
+        if (system == null
+                || !status.view().isFormed()
+                || version != status.configurationVersion()) {
             return;
         }
-        for (SystemSpec spec : truth.systems(version)) {
+        for (SystemSpec spec : truth.document(status.view().configVersion()).systems().values()) {
             if (spec.name().equals(run.system()) && spec.supervision().isPlacedByFitness()) {
                 spec.groups().stream()
                         .filter(group -> group.find(run.datum()).isPresent())
-                        .map(DataGroup::name)
                         .forEach(
                                 group ->
                                         check(
                                                 status.view(),
                                                 spec,
                                                 group,
-                                                Objects.requireNonNull(system.groups().get(group))
+                                                Objects.requireNonNull(
+                                                                system.groups().get(group.name()))
                                                         .owners()));
             }
         }
     }
 
-    private static void check(View view, SystemSpec spec, String group, List<ServerId> owners) {
-        List<ServerId> up = spec.servers().stream().filter(view::isUp).toList();
+    private static void check(View view, SystemSpec spec, DataGroup data, List<ServerId> owners) {
+        String group = data.name();
+        List<ServerId> up =
+                spec.servers().stream()
+                        .filter(it -> view.isUp(it) && data.bar(it).isEmpty())
+                        .toList();
         List<ServerId> able =
                 up.stream()
                         .filter(

@@ -75,13 +75,13 @@ public final class NoLoss {
                                         .or(() -> misplaced(status, connected)));
     }
 
-    /**
-     * Whether the view names that server. After a recovery, the new cluster does not know servers
-     * that were taken out of the configuration before. It lets them in when a configuration names
-     * them again.
-     */
-    private static boolean isNamed(ServerId server, View view) {
-        return view.serverStates().containsKey(server);
+    /** Whether the configuration in force names that server. A removed one must not be up. */
+    private boolean isNamed(ServerId server, View view) {
+        return truth.document(view.configVersion())
+                .configuration()
+                .roster()
+                .find(server)
+                .isPresent();
     }
 
     /**

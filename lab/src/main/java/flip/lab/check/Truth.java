@@ -1,7 +1,9 @@
 package flip.lab.check;
 
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
+import flip.systems.catalog.Catalog;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +44,6 @@ public interface Truth {
     /** System of that name, from any configuration that was ever offered. */
     Optional<SystemSpec> system(String name);
 
-    /** All systems of the configuration with that version. */
-    List<SystemSpec> systems(long version);
+    /** The document of that version. */
+    Catalog document(ConfigVersion version);
 }

@@ -15,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -37,6 +38,7 @@ final class Chaos {
     private final EnumMap<Fault, Long> counts = new EnumMap<>(Fault.class);
     private final TreeMap<ServerId, Long> suspendedAt = new TreeMap<>();
     private final Operator operator;
+    private final Orders orders;
     private boolean mayLoseMajority;
     private int era;
 
@@ -47,6 +49,7 @@ final class Chaos {
         random = simulation.random("chaos");
         rosters = simulation.random("rosters");
         operator = new Operator(cluster, simulation.random("operator"));
+        orders = new Orders(cluster, plan.layout().servers(), simulation.random("orders"));
         events = plan.faults().stream().filter(Fault::isEvent).toList();
     }
 
@@ -146,7 +149,8 @@ final class Chaos {
             case PAUSE -> pause(host);
             case SUSPEND -> suspend(host);
             case DISK_STALL -> host.disk().stall(spans(0, random.nextInt(4) == 0 ? 12 : 3));
-            case LOST_QUORUM -> operator.loseQuorum();
+            case LOST_QUORUM -> operator.loseQuorum(orders.areVotersChanging());
+            case ORDERS -> orders.giveTwo(!operator.isBusy());
             case RECONFIGURE -> reconfigure(host);
             case DRIFT -> host.clock().drift(simulation.nowNanos(), Clock.anyRate(random));
             case FORGERY -> forge();
@@ -231,6 +235,7 @@ final class Chaos {
         if (host.isRunning() && !operator.needs(host.id()) && (mayLoseMajority || isSpare(host))) {
             host.crash();
             host.loseDisk();
+            operator.renewFile(host);
             later(spans(0, 3), () -> cluster.startUnlessOff(host));
         }
     }
@@ -260,17 +265,19 @@ final class Chaos {
     }
 
     /**
-     * Whether these servers are enough for the quorum of all seats. After a recovery, the quorum
-     * grows with each voter that is let in. Such a voter may have lost its disk meanwhile, so the
-     * present quorum does not suffice.
+     * Whether these servers are enough for the quorum of all seats. The quorum grows with each
+     * voter that is let in. Such a voter may have lost its disk meanwhile, so the present quorum
+     * does not suffice.
      */
     private boolean areEnoughForComers(Map<ServerId, Long> identities) {
         View highest = cluster.checks().chosenViews().highest().orElseThrow();
+        Set<ServerId> seats = cluster.layout().voters();
         long voting =
                 identities.entrySet().stream()
+                        .filter(entry -> seats.contains(entry.getKey()))
                         .filter(entry -> votes(highest, entry.getKey(), entry.getValue()))
                         .count();
-        return highest.recoveryHistory().vacant().isEmpty() || voting >= cluster.layout().quorum();
+        return highest.voters().equals(seats) || voting >= cluster.layout().quorum();
     }
 
     private static boolean votes(View view, ServerId server, long identity) {
@@ -390,6 +397,10 @@ final class Chaos {
     /** Whether voters are lost that no recovery has replaced yet. */
     boolean isQuorumLost() {
         return operator.isBusy();
+    }
+
+    Orders orders() {
+        return orders;
     }
 
     ImmutableSet<Fault> faults() {

@@ -9,6 +9,7 @@ import flip.lab.check.LeaseEnd;
 import flip.lab.check.Truth;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Server;
@@ -17,6 +18,7 @@ import flip.systems.DriverLease;
 import flip.systems.Event;
 import flip.systems.NodeExit;
 import flip.systems.NodeStatus;
+import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -44,7 +46,7 @@ final class Cluster implements Truth, Surroundings {
     private final SharedSegment segment;
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
-    private final TreeMap<Long, Layout> layouts = new TreeMap<>();
+    private final Desk desk;
     private Layout layout;
     private Duration guard;
     private Duration shortestGrant;
@@ -57,7 +59,7 @@ final class Cluster implements Truth, Surroundings {
         this.maker = maker;
         this.rules = rules;
         this.layout = layout;
-        layouts.put(layout.version(), layout);
+        desk = new Desk(simulation, reader, checks);
         guard = layout.timing().guard();
         shortestGrant = layout.timing().longestBinding();
         longestBinding = shortestGrant;
@@ -145,13 +147,16 @@ final class Cluster implements Truth, Surroundings {
     void offer(SimHost host, Layout changed) {
         simulation.trace().tell(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
         layout = changed;
-        layouts.put(layout.version(), layout);
         Duration span = changed.timing().longestBinding();
         guard = guard.compareTo(changed.timing().guard()) < 0 ? guard : changed.timing().guard();
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
         longestBinding = longestBinding.compareTo(span) > 0 ? longestBinding : span;
         changed.systems().forEach(system -> systems.put(system.name(), system));
-        host.offer(LayoutText.write(changed));
+        desk.reload(host, LayoutText.write(changed));
+    }
+
+    Desk desk() {
+        return desk;
     }
 
     /** First host of that layout whose process runs. */
@@ -194,9 +199,10 @@ final class Cluster implements Truth, Surroundings {
 
     @Override
     public Core process(SimHost host, CatalogReader reading, Moment now, RandomGenerator random) {
+        desk.followFile(host);
         return maker.make(
                 host.id(),
-                reading.read(host.file()),
+                reading.read(reader.first(host.file()).configuration().text()),
                 reading,
                 host.disk().persistentState(),
                 random,
@@ -322,7 +328,7 @@ final class Cluster implements Truth, Surroundings {
     }
 
     @Override
-    public List<SystemSpec> systems(long version) {
-        return layouts.getOrDefault(version, layout).systems();
+    public Catalog document(ConfigVersion version) {
+        return reader.find(version);
     }
 }

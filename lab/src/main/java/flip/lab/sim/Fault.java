@@ -72,7 +72,9 @@ public enum Fault {
     /** Drivers take long to release everything when their agent is gone, and sometimes fail. */
     SLOW_DRIVER,
     /** The systems have health checks. These fail on a host for a while, and so do held data. */
-    UNFIT;
+    UNFIT,
+    /** Two operators give orders at the same time. They also add and remove voters. */
+    ORDERS;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

@@ -1,6 +1,8 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
@@ -30,6 +32,10 @@ record Layout(
             ImmutableList<SystemSpec> systems) {
         int voters = (int) servers.stream().filter(Server::voter).count();
         return new Layout(version, voters / 2 + 1, timing, servers, systems);
+    }
+
+    ImmutableSortedSet<ServerId> voters() {
+        return Roster.of(servers).voters();
     }
 
     boolean has(ServerId server) {

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -14,12 +15,17 @@ import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogReader;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.Document;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
+import flip.systems.placement.Draft;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -32,11 +38,12 @@ import java.util.random.RandomGenerator;
 final class LayoutText implements CatalogReader {
     private static final Splitter WORDS = Splitter.on(' ');
     private static final Splitter COMMAS = Splitter.on(',').omitEmptyStrings();
-    private static final String NOBODY = "-";
     private static final String SCRIPTED = "scripts";
 
     /** Catalogs that were read before, by their text. */
-    private final TreeMap<String, Catalog> read = new TreeMap<>();
+    private final Map<String, Catalog> read = new LinkedHashMap<>();
+
+    private final Map<ConfigVersion, Catalog> byVersion = new LinkedHashMap<>();
 
     /** Writes a layout as text. */
     static String write(Layout layout) {
@@ -83,7 +90,7 @@ final class LayoutText implements CatalogReader {
                         text,
                         "group",
                         group.name(),
-                        group.preferred().map(ServerId::value).orElse(NOBODY),
+                        "," + group.preferred().stream().map(ServerId::value).collect(joining(",")),
                         group.data().stream().map(Datum::id).collect(joining(",")));
             }
         }
@@ -100,7 +107,19 @@ final class LayoutText implements CatalogReader {
 
     @Override
     public Catalog read(String text) {
-        return read.computeIfAbsent(text, LayoutText::parse);
+        Catalog catalog = read.computeIfAbsent(text, it -> Document.read(it, LayoutText::parse));
+        byVersion.put(catalog.configuration().configVersion(), catalog);
+        return catalog;
+    }
+
+    /** The first document of a file. */
+    Catalog first(String file) {
+        return read(Draft.first(read(file)).configuration().text());
+    }
+
+    /** A document that was read before. */
+    Catalog find(ConfigVersion version) {
+        return Objects.requireNonNull(byVersion.get(version));
     }
 
     private static Catalog parse(String text) {
@@ -202,13 +221,14 @@ final class LayoutText implements CatalogReader {
     }
 
     private static DataGroup group(List<String> words) {
-        String preferred = words.get(2);
         return new DataGroup(
                 words.get(1),
                 COMMAS.splitToStream(words.get(3))
                         .map(LayoutText::datum)
                         .collect(ImmutableList.toImmutableList()),
-                preferred.equals(NOBODY) ? Optional.empty() : Optional.of(new ServerId(preferred)));
+                COMMAS.splitToStream(words.get(2))
+                        .map(ServerId::new)
+                        .collect(ImmutableList.toImmutableList()));
     }
 
     private static Tool tool(String word) {

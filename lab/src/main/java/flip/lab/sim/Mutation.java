@@ -12,9 +12,11 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Changes that an operator makes to a configuration. */
 final class Mutation {
@@ -47,23 +49,55 @@ final class Mutation {
      */
     static Optional<Layout> ofRoster(
             Layout layout, ImmutableList<Server> all, RandomGenerator random) {
-        List<Server> onlookers = all.stream().filter(server -> !server.voter()).toList();
+        List<Server> onlookers =
+                all.stream()
+                        .filter(it -> !it.voter() && !layout.voters().contains(it.id()))
+                        .toList();
         if (onlookers.isEmpty()) {
             return Optional.empty();
         }
         Server it = onlookers.get(random.nextInt(onlookers.size()));
-        boolean out = layout.servers().contains(it);
-        ImmutableList<Server> servers =
-                all.stream()
-                        .filter(server -> server.equals(it) != layout.servers().contains(server))
-                        .collect(toImmutableList());
+        return layout.has(it.id()) ? without(it.id(), layout) : Optional.of(with(it, layout));
+    }
+
+    /**
+     * Next version of the configuration, in which one or two servers get a vote, or lose it. One
+     * that loses it may go altogether. A voter is always left.
+     */
+    static Layout ofVoters(Layout layout, ImmutableList<Server> all, RandomGenerator random) {
+        Layout next = layout;
+        for (int changes = 1 + random.nextInt(2); changes > 0; changes--) {
+            Server it = all.get(random.nextInt(all.size()));
+            boolean votes = !next.voters().contains(it.id());
+            if (votes || next.voters().size() > 1) {
+                next = with(new Server(it.id(), it.host(), it.port(), it.priority(), votes), next);
+                next = !votes && random.nextBoolean() ? without(it.id(), next).orElse(next) : next;
+            }
+        }
+        return Layout.of(layout.version() + 1, next.timing(), next.servers(), next.systems());
+    }
+
+    private static Layout with(Server it, Layout layout) {
+        return layout.with(
+                Stream.concat(others(it.id(), layout), Stream.of(it))
+                        .sorted(Comparator.comparing(Server::id))
+                        .collect(toImmutableList()),
+                layout.systems());
+    }
+
+    private static Stream<Server> others(ServerId than, Layout layout) {
+        return layout.servers().stream().filter(it -> !it.id().equals(than));
+    }
+
+    private static Optional<Layout> without(ServerId server, Layout layout) {
         ImmutableList<SystemSpec> systems =
                 layout.systems().stream()
-                        .map(system -> out ? without(it.id(), system) : system)
+                        .map(system -> without(server, system))
                         .collect(toImmutableList());
         return systems.stream().anyMatch(system -> system.servers().isEmpty())
                 ? Optional.empty()
-                : Optional.of(layout.with(servers, systems));
+                : Optional.of(
+                        layout.with(others(server, layout).collect(toImmutableList()), systems));
     }
 
     private static SystemSpec without(ServerId server, SystemSpec it) {

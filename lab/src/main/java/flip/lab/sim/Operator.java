@@ -5,6 +5,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Event;
+import flip.systems.NodeStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,9 +42,9 @@ final class Operator {
     }
 
     /** Turns off so many voters that no quorum is left, if an operator can mend that. */
-    void loseQuorum() {
+    void loseQuorum(boolean areVotersChanging) {
         Optional<View> highest = cluster.checks().chosenViews().highest();
-        if (isBusy() || highest.isEmpty() || highest.get().quorum() < 2) {
+        if (isBusy() || areVotersChanging || highest.isEmpty() || highest.get().quorum() < 2) {
             return;
         }
         View view = highest.get();
@@ -52,6 +53,9 @@ final class Operator {
             if (clusterId(voter) == view.clusterId()) {
                 remembering.add(voter);
             }
+        }
+        if (remembering.stream().anyMatch(this::knowsRemovedVoter)) {
+            return; // Its recovery would need that one, too.
         }
         shuffle(remembering);
         int most = Math.min(remembering.size(), view.quorum() - 1);
@@ -67,6 +71,11 @@ final class Operator {
         returning = 0;
         lost.forEach(cluster::turnOff);
         look();
+    }
+
+    private boolean knowsRemovedVoter(ServerId server) {
+        View known = cluster.host(server).disk().persistentState().orElseThrow().knownView();
+        return !cluster.layout().voters().containsAll(known.voters());
     }
 
     private void shuffle(List<ServerId> servers) {
@@ -137,11 +146,12 @@ final class Operator {
      * next start.
      */
     private void give(SimHost host, String file) {
-        host.offer(file);
+        cluster.desk().reload(host, file);
         boolean waits =
                 host.status()
                         .filter(status -> !status.view().isFormed())
-                        .filter(it -> it.configurationVersion() != cluster.layout().version())
+                        .flatMap(NodeStatus::waitingFor)
+                        .filter(reason -> reason.contains("has another configuration"))
                         .isPresent();
         if (waits) {
             host.crash();
@@ -152,8 +162,23 @@ final class Operator {
     private void comeBack(ServerId one, boolean disk) {
         if (!disk) {
             cluster.host(one).loseDisk();
+            renewFile(cluster.host(one));
         }
         lost.remove(one);
         cluster.turnOn(one);
+    }
+
+    /** Gives a server without a disk a file with the present voters, as docs/changes.md asks. */
+    void renewFile(SimHost host) {
+        Layout now = cluster.layout();
+        if (now.has(host.id())
+                && !cluster.reader()
+                        .read(host.file())
+                        .configuration()
+                        .roster()
+                        .voters()
+                        .equals(now.voters())) {
+            host.file(LayoutText.write(now));
+        }
     }
 }

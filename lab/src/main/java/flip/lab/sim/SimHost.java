@@ -234,13 +234,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         List.copyOf(checked.keySet()).forEach(system -> becomes(system, Fitness.FIT));
     }
 
-    /** An operator installs another file, and has it read. */
-    void offer(String text) {
-        file = text;
-        deliver(new Event.ConfigRead(text));
-    }
-
-    /** An operator installs another file for the next process. */
+    /** An operator installs another file. */
     void file(String text) {
         file = text;
     }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -125,7 +124,7 @@ public record Swarm(
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
         double share = 0.15 + 0.55 * random.nextDouble();
         for (Fault fault : Fault.values()) {
-            if (!LATER.contains(fault)) {
+            if (!LATER.contains(fault) && fault != Fault.ORDERS) {
                 draw(fault, share, random, faults);
             }
         }
@@ -134,13 +133,9 @@ public record Swarm(
         boolean early = random.nextInt(3) == 0;
         int rounds = 1 + random.nextInt(2);
         LATER.forEach(fault -> draw(fault, share, random, faults));
-        return new Course(
-                faults.contains(Fault.UNFIT) ? Layouts.withHealth(layout, random) : layout,
-                Sets.immutableEnumSet(faults),
-                pace,
-                spans,
-                early,
-                rounds);
+        Layout checked = faults.contains(Fault.UNFIT) ? Layouts.withHealth(layout, random) : layout;
+        draw(Fault.ORDERS, share, random, faults);
+        return new Course(checked, Sets.immutableEnumSet(faults), pace, spans, early, rounds);
     }
 
     private void draw(Fault fault, double share, RandomGenerator random, EnumSet<Fault> faults) {
@@ -224,7 +219,7 @@ public record Swarm(
                 together.add(LayoutText.datum(pattern.name + at));
             }
             return ImmutableList.of(
-                    new DataGroup(pattern.name, together.build(), Optional.empty()));
+                    new DataGroup(pattern.name, together.build(), ImmutableList.of()));
         }
         ImmutableList.Builder<DataGroup> groups = ImmutableList.builder();
         for (int at = 0; at < count; at++) {
@@ -235,7 +230,7 @@ public record Swarm(
 
     /** Group of a single datum. */
     static DataGroup group(String name) {
-        return new DataGroup(name, ImmutableList.of(LayoutText.datum(name)), Optional.empty());
+        return new DataGroup(name, ImmutableList.of(LayoutText.datum(name)), ImmutableList.of());
     }
 
     /** Kinds of systems that a cluster may have. */

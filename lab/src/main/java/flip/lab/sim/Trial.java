@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
@@ -93,7 +94,8 @@ final class Trial {
             }
             left.apply(false);
             converge(Left.nobody(cluster));
-            if (random.nextBoolean()) {
+            // A lone voter is a quorum in every partition.
+            if (random.nextBoolean() && cluster.layout().quorum() > 1) {
                 partAll();
             } else {
                 stayQuiet(Left.nobody(cluster));
@@ -116,15 +118,38 @@ final class Trial {
                     "I6",
                     "no cluster is formed without the lost within " + bound.toMillis() + " ms");
         }
-        if (happened(Fault.LOST_QUORUM)) {
+        if (happened(Fault.ORDERS)) {
+            resume();
+        }
+        if (happened(Fault.LOST_QUORUM) || happened(Fault.ORDERS)) {
             // Each new voter makes the present servers a smaller share of all.
             converge(Left.nobody(cluster));
         }
     }
 
+    /** Ends the pause, also one that is still being proposed. */
+    private void resume() {
+        Duration end = cluster.elapsed().plus(bound(0));
+        Duration last = cluster.elapsed();
+        while (cluster.elapsed().compareTo(last.plus(longestProposal())) < 0) {
+            last = chaos.orders().resume() ? cluster.elapsed() : last;
+            if (last.compareTo(end) > 0) {
+                throw new Violation("I6", "the pause cannot be ended");
+            }
+            cluster.run(cluster.longestBinding());
+        }
+    }
+
+    /** Life of a proposal and its last candidate; zero if nobody has proposed anything. */
+    private Duration longestProposal() {
+        return happened(Fault.ORDERS) || happened(Fault.RECONFIGURE)
+                ? Comparators.max(Duration.ofSeconds(2), cluster.longestBinding()).multipliedBy(4)
+                : Duration.ZERO;
+    }
+
     private Duration bound(int left) {
         int letIn =
-                happened(Fault.LOST_QUORUM)
+                happened(Fault.LOST_QUORUM) || happened(Fault.ORDERS)
                         ? cluster.hosts().size()
                         : happened(Fault.LOST_DISK) ? cluster.hosts().size() / 2 : 0;
         Duration failing =
@@ -133,7 +158,8 @@ final class Trial {
                         .max(Comparator.naturalOrder())
                         .orElse(Duration.ZERO);
         return Bound.of(cluster.layout(), cluster.longestBinding(), letIn, left)
-                .plus(Bound.untilTriedAgain(failing));
+                .plus(Bound.untilTriedAgain(failing))
+                .plus(longestProposal());
     }
 
     private boolean happened(Fault fault) {
@@ -148,7 +174,8 @@ final class Trial {
         // When everything is in its place, a failed script may still lead to an exclusion. A change
         // that too few agreed to is proposed again after up to 2 (L + g). So the cluster has
         // converged only if it stays well for longer.
-        Duration enough = cluster.longestBinding().multipliedBy(3);
+        Duration enough =
+                Comparators.max(cluster.longestBinding().multipliedBy(3), longestProposal());
         while (waited.compareTo(bound) < 0 && well.compareTo(enough) < 0) {
             cluster.run(look);
             waited = waited.plus(look);

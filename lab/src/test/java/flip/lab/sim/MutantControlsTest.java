@@ -121,6 +121,27 @@ class MutantControlsTest {
                         () -> SMALL.always(RECONFIGURE, LEAVE),
                         60),
                 of(
+                        "R12: a change of the voters skips the old quorum",
+                        Mutant.of(
+                                "flip.membership.Proposer",
+                                "known.isFormed() ? known.quorum() : voters.size();",
+                                """
+                                !known.isFormed() ? voters.size() : self.knownConfigs()
+                                    .candidate(now)
+                                    .map(it -> it.quorumOf(known.votersUnder(it).size()))
+                                    .orElse(known.quorum());
+                                """),
+                        () -> SMALL.always(Fault.ORDERS),
+                        40),
+                of(
+                        "R21: a proposal outlives the document that it was made from",
+                        Mutant.of(
+                                "flip.membership.ConfigExchange",
+                                "!chosen && inForce.version() != proposal.base()",
+                                "false"),
+                        () -> SMALL.always(Fault.ORDERS, RECONFIGURE),
+                        60),
+                of(
                         "R14: a server without its state takes its old identity from others",
                         LostDiskControlsTest.GUESSED_IDENTITY,
                         () -> SMALL.always(LOST_DISK),
@@ -219,7 +240,7 @@ class MutantControlsTest {
                                 "if (persistentState.knownView().isUp(",
                                 "if (false && persistentState.knownView().isUp("),
                         () -> SMALL,
-                        20),
+                        80),
                 of(
                         "a lease that counts from the ack instead of the ping",
                         Mutant.of(

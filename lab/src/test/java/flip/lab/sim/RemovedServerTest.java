@@ -80,15 +80,14 @@ class RemovedServerTest {
         assertThat(isReleased()).isTrue();
     }
 
+    /** It once stayed up. A server that did not know its address waited for it for ever. */
     @Test
-    void aRemovedServerIsListedOnlyWhileItIsUp() {
+    void aRemovedServerGoesOutAndIsNotListedAnyMore() {
         remove();
         stage.run(BOUND.toMillis());
-        assertThat(stage.cluster().status(B).orElseThrow().servers()).containsKey(X);
 
-        stage.cluster().host(X).crash();
-        stage.run(BOUND.toMillis());
-
+        assertThat(stage.cluster().status(X).orElseThrow().waitingFor())
+                .contains("this server was removed from the configuration: stop its agent");
         assertThat(stage.cluster().status(B).orElseThrow().servers()).doesNotContainKey(X);
     }
 
@@ -162,6 +161,7 @@ class RemovedServerTest {
 
         Layout again = layout();
         stage.cluster().offer(stage.host("a"), without.with(again.servers(), again.systems()));
+        stage.until(() -> version(X).filter(it -> it == 3).isPresent());
         stage.settle(stage.cluster().servers());
 
         assertThat(stage.cluster().holds().byServer(X)).hasSize(1);

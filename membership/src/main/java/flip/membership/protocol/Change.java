@@ -11,7 +11,10 @@ public sealed interface Change {
     /** The server leaves. Its new incarnation proves that the one before holds nothing any more. */
     record Out(ServerId server, Incarnation incarnation) implements Change {}
 
-    /** A server is admitted under another identity, because it lost its disk or is new. */
+    /**
+     * A server is admitted under another identity, because it lost its disk or is new. With the
+     * same identity, it takes its vacant seat.
+     */
     record Admit(ServerId server, long formerIdentity, long identity) implements Change {}
 
     /** This configuration comes into force. */

@@ -1,20 +1,30 @@
 package flip.membership.protocol;
 
 /**
- * Agreed configuration: the part of the file that is the same on every server.
+ * Agreed document, as far as the membership reads it. It has the part of the file that is the same
+ * on every server.
  *
- * @param version number of the configuration; a higher one replaces a lower one after a quorum has
- *     agreed
- * @param digest digest of the text; two texts with one version are refused
+ * @param version revision of the document; each change raises it
+ * @param digest digest of the text
  * @param quorum Q: number of voters that must agree to a change, at least a majority
  * @param roster all servers
  * @param timing all durations of the protocol
- * @param text canonical JSON, at most {@link #LONGEST} characters, as it is sent to others
+ * @param text at most {@link #LONGEST} characters, as it is sent to others
+ * @param file version and digest of the file's part alone
  */
 public record ClusterConfig(
-        long version, long digest, int quorum, Roster roster, Timing timing, String text) {
-    /** Longest text, in characters. It fits one TCP frame. */
-    public static final int LONGEST = 512 * 1024;
+        long version,
+        long digest,
+        int quorum,
+        Roster roster,
+        Timing timing,
+        String text,
+        ConfigVersion file) {
+    /** Longest text, in characters. In ASCII it fits one TCP frame. */
+    public static final int LONGEST = 1_000_000;
+
+    /** Longest part of a file, in characters. The rest is for homes and orders. */
+    public static final int LONGEST_FILE = 512 * 1024;
 
     /** Highest version that a message can carry. */
     public static final long HIGHEST_VERSION = Message.HIGHEST_NUMBER;
@@ -31,13 +41,20 @@ public record ClusterConfig(
                     "quorum must be %d to %d, a majority of the voters, not %d"
                             .formatted(majority, voters, quorum));
         }
-        if (text.length() > LONGEST) {
+        int longest = file.equals(new ConfigVersion(version, digest)) ? LONGEST_FILE : LONGEST;
+        if (text.length() > longest) {
             throw new IllegalArgumentException(
                     "the cluster's configuration has at most "
-                            + LONGEST
+                            + longest
                             + " characters, not "
                             + text.length());
         }
+    }
+
+    /** Makes the configuration of a file alone. */
+    public ClusterConfig(
+            long version, long digest, int quorum, Roster roster, Timing timing, String text) {
+        this(version, digest, quorum, roster, timing, text, new ConfigVersion(version, digest));
     }
 
     /** Version and digest, which name this configuration. */
@@ -46,8 +63,8 @@ public record ClusterConfig(
     }
 
     /**
-     * Quorum while only {@code voting} of the voters vote, because the others were lost: a majority
-     * of those.
+     * Quorum while only {@code voting} of the voters vote, because the other seats are vacant: a
+     * majority of those.
      */
     public int quorumOf(int voting) {
         return voting >= roster.voters().size() ? quorum : voting / 2 + 1;

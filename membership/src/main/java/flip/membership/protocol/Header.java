@@ -17,8 +17,8 @@ import com.google.common.collect.ImmutableSet;
  * @param epoch epoch of that view
  * @param settled highest epoch for which the sender has settled: it holds nothing outside the plan
  *     of that epoch
- * @param configVersion highest configuration version that the sender can offer, with its digest.
- *     Before a cluster is formed, this is the configuration that it would form one with.
+ * @param configVersion document that the sender offers for the view after that one, or else the one
+ *     in force. Before a cluster is formed, this is the configuration that it would form one with.
  * @param wants whether the sender wants to be up or out
  * @param leased whether the sender holds a valid lease
  * @param problems problems of the sender that the status of every server shows

@@ -130,6 +130,22 @@ public record Message(Header header, Body body) {
         public static final int LONGEST = 1000;
     }
 
+    // Keys (docs/design.md, "Keys"). The agent handles these itself, so no dump has a key.
+
+    /** Asks for the keys of the receiver. The answer repeats the random number. */
+    public record KeysWanted(long nonce) implements Body {}
+
+    /** Carries the keys of the sender, the sealing one first. */
+    public record KeysOffered(long nonce, ImmutableList<String> secrets) implements Body {
+        /** Most keys of a server. */
+        public static final int MOST = 8;
+
+        @Override
+        public String toString() {
+            return "KeysOffered[" + secrets.size() + " keys]";
+        }
+    }
+
     // Recovery by an operator (docs/design.md, "When the quorum is lost").
 
     /**

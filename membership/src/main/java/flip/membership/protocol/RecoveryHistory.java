@@ -4,13 +4,14 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
+import java.util.Set;
 
 /**
- * Former cluster ids of a recovered cluster, and the lost voters whose seats are vacant.
+ * Former cluster ids of a recovered cluster, and the voters whose seats are vacant.
  *
  * @param formerClusterIds ids of the clusters that this one replaces, oldest first; 0 stands for a
  *     cluster that was never formed
- * @param vacant lost voters; each votes again after it is admitted
+ * @param vacant lost and new voters; each votes after it is admitted
  */
 public record RecoveryHistory(
         ImmutableList<Long> formerClusterIds, ImmutableSortedSet<ServerId> vacant) {
@@ -36,10 +37,9 @@ public record RecoveryHistory(
         return !formerClusterIds.isEmpty();
     }
 
-    /** Returns this history without vacant seats of servers that are no voters any more. */
-    public RecoveryHistory within(ImmutableSortedSet<ServerId> voters) {
-        return new RecoveryHistory(
-                formerClusterIds, ImmutableSortedSet.copyOf(Sets.intersection(vacant, voters)));
+    /** Returns this history with these vacant seats, and no others. */
+    public RecoveryHistory withVacant(Set<ServerId> seats) {
+        return new RecoveryHistory(formerClusterIds, ImmutableSortedSet.copyOf(seats));
     }
 
     /** Returns this history without the vacant seat of this voter, which is back. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.function.BiPredicate;
  * @param quorum Q: number of voters that must agree in this generation
  * @param serverStates state of every server that was ever configured
  * @param exclusions groups that a server is not given for now, and each {@link Remark}
- * @param recoveryHistory former cluster ids, and voters that were lost
+ * @param recoveryHistory former cluster ids, and vacant seats
  */
 public record View(
         long clusterId,
@@ -77,6 +78,20 @@ public record View(
                 new ServerStates(serverStates),
                 exclusions,
                 RecoveryHistory.NONE);
+    }
+
+    /** The same view with other exclusions, to tell what would happen. */
+    public View with(ImmutableSortedSet<Exclusion> others) {
+        return new View(
+                clusterId,
+                generation,
+                epoch,
+                configVersion,
+                longestBinding,
+                quorum,
+                serverStates,
+                others,
+                recoveryHistory);
     }
 
     public boolean hasRoomFor(Roster roster) {
@@ -158,20 +173,21 @@ public record View(
         return countVoters() - quorum + 1;
     }
 
-    /**
-     * Returns whether the configuration has the voters and the quorum of this view. Lost voters may
-     * be named or missing in it.
-     */
-    public boolean hasVotersOf(ClusterConfig configuration) {
-        ImmutableSortedSet<ServerId> configured = configuration.roster().voters();
-        return configuration.quorumOf(countVoters()) == quorum
-                && configured.containsAll(voters())
-                && configured.stream().allMatch(this::isVoterOrVacant);
+    /** Voters that stay when the configuration comes into force. New ones are admitted later. */
+    public ImmutableSortedSet<ServerId> votersUnder(ClusterConfig configuration) {
+        return ImmutableSortedSet.copyOf(
+                Sets.intersection(voters(), configuration.roster().voters()));
+    }
+
+    /** Returns whether the configuration removes a voter, or changes the quorum (R12). */
+    public boolean endsGeneration(ClusterConfig configuration) {
+        int staying = votersUnder(configuration).size();
+        return staying != countVoters() || configuration.quorumOf(staying) != quorum;
     }
 
     /**
-     * Returns whether the seat of this voter is vacant: the voter was lost, and votes again after
-     * it is admitted.
+     * Returns whether the seat of this voter is vacant: the voter is new or was lost, and votes
+     * after it is admitted.
      */
     public boolean isVacant(ServerId id) {
         return recoveryHistory.vacant().contains(id);
@@ -181,6 +197,16 @@ public record View(
     public boolean isVoterOrVacant(ServerId id) {
         ServerState serverState = serverStates.get(id);
         return (serverState != null && serverState.voter()) || isVacant(id);
+    }
+
+    /** Returns whether the identity may come in for one that is not up, or take its vacant seat. */
+    public boolean fits(Change.Admit admit) {
+        ServerState state = serverStates.get(admit.server());
+        return state != null
+                && state.identity() == admit.formerIdentity()
+                && (admit.identity() == admit.formerIdentity()
+                        ? isVacant(admit.server())
+                        : state.state() != ServerState.State.UP);
     }
 
     /** Ids of the clusters that this one replaced, oldest first, and its own. */

@@ -29,6 +29,19 @@ final class MessageCodec {
     private static final int RECOVERY_ANSWERED = 14;
     private static final int LAST_WILL = 15;
     private static final int CONTACTS = 16;
+    private static final int KEYS_WANTED = 17;
+    private static final int KEYS_OFFERED = 18;
+
+    /** Longest key in bytes. No configuration file is longer. */
+    private static final int LONGEST_KEY = 4 * 1024 * 1024;
+
+    private static final WireList<String> KEYS =
+            new WireList<>(
+                    "keys",
+                    Message.KeysOffered.MOST,
+                    1,
+                    (out, key) -> out.text(key, LONGEST_KEY),
+                    in -> in.text("a key", LONGEST_KEY));
 
     /** Longest configuration in bytes: UTF-8 needs at most three for one Java character. */
     static final int LONGEST_CONFIGURATION = 3 * ClusterConfig.LONGEST;
@@ -92,6 +105,10 @@ final class MessageCodec {
             return LAST_WILL;
         } else if (body instanceof Message.Contacts) {
             return CONTACTS;
+        } else if (body instanceof Message.KeysWanted) {
+            return KEYS_WANTED;
+        } else if (body instanceof Message.KeysOffered) {
+            return KEYS_OFFERED;
         } else if (body instanceof Message.Unknown unknown) {
             return unknown.kind();
         }
@@ -136,6 +153,11 @@ final class MessageCodec {
             ViewCodec.EXCLUSIONS.write(out, request.exclusions());
         } else if (body instanceof Message.Contacts contacts) {
             out.text(contacts.text(), Message.Contacts.LONGEST);
+        } else if (body instanceof Message.KeysWanted wanted) {
+            out.fixed(wanted.nonce());
+        } else if (body instanceof Message.KeysOffered offered) {
+            out.fixed(offered.nonce());
+            KEYS.write(out, offered.secrets());
         } else if (body instanceof Message.RecoveryAsked asked) {
             RecoveryCodec.write(out, asked.recovery());
             ViewCodec.writeConfigVersion(out, asked.configVersion());
@@ -160,6 +182,8 @@ final class MessageCodec {
             case CHOSEN -> new Message.Chosen(ViewCodec.read(in));
             case VIEW_WANTED -> new Message.ViewWanted();
             case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.LONGEST));
+            case KEYS_WANTED -> new Message.KeysWanted(in.fixed("a nonce"));
+            case KEYS_OFFERED -> new Message.KeysOffered(in.fixed("a nonce"), KEYS.read(in));
             case LAST_WILL -> new Message.LastWill();
             case CONFIGURATION_WANTED ->
                     new Message.ConfigurationWanted(ViewCodec.readConfigVersion(in));

@@ -58,7 +58,11 @@ public final class RecoveryCodec {
     }
 
     static RecoveryHistory readHistory(WireReader in) throws WireException {
-        return new RecoveryHistory(readClusterIds(in), readIds(in));
+        RecoveryHistory history = new RecoveryHistory(CLUSTER_IDS.read(in), readIds(in));
+        if (history.equals(RecoveryHistory.NONE)) {
+            throw in.refusal("a history must name a former cluster or a vacant seat");
+        }
+        return history;
     }
 
     private static ImmutableList<Long> readClusterIds(WireReader in) throws WireException {

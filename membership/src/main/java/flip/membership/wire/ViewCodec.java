@@ -50,7 +50,7 @@ public final class ViewCodec {
         writeConfigVersion(out, view.configVersion());
         out.duration(view.longestBinding());
         out.count(view.quorum(), View.MOST_SERVERS, "voters for a quorum");
-        if (view.recoveryHistory().isRecovered()) {
+        if (!view.recoveryHistory().equals(RecoveryHistory.NONE)) {
             // A view of a cluster always has servers. So a count of 0 can tell that a recovery
             // history follows.
             out.count(0, View.MOST_SERVERS, "server states");

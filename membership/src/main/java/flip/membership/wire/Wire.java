@@ -3,6 +3,7 @@ package flip.membership.wire;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.RecoveryOrder;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Turns messages and persistent states into bytes, and back. The agent does the sealing and
@@ -81,6 +82,12 @@ public final class Wire {
         WireWriter out = new WireWriter();
         RecoveryCodec.writeOrder(out, order);
         return out.hash();
+    }
+
+    /** Hash of a text that is the same on every machine and in every version. */
+    public static long digest(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return StableHash.of(bytes, bytes.length);
     }
 
     private static WireReader begin(byte[] bytes, int longest, int version, long highest)

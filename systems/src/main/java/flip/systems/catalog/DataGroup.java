@@ -12,15 +12,47 @@ import java.util.Optional;
  *
  * @param name name, unique within its system; a single datum gives its own name
  * @param data at least one, sorted
- * @param preferred server that holds the group whenever it is up
+ * @param preferred servers that the configuration prefers, the best first
+ * @param dealt home of the group, and then its stand-ins; empty in a file
+ * @param orders drains, bans and the move that concern the group
  */
-public record DataGroup(String name, ImmutableList<Datum> data, Optional<ServerId> preferred)
+public record DataGroup(
+        String name,
+        ImmutableList<Datum> data,
+        ImmutableList<ServerId> preferred,
+        ImmutableList<ServerId> dealt,
+        ImmutableList<Order> orders)
         implements Comparable<DataGroup> {
     public DataGroup {
         if (data.isEmpty()) {
             throw new IllegalArgumentException("group " + name + " has no data");
         }
         data = ImmutableList.sortedCopyOf(data);
+    }
+
+    /** Makes a group as a file has it. */
+    public DataGroup(String name, ImmutableList<Datum> data, ImmutableList<ServerId> preferred) {
+        this(name, data, preferred, ImmutableList.of(), ImmutableList.of());
+    }
+
+    /** Server to which an operator has moved the group. */
+    public Optional<ServerId> movedTo() {
+        for (Order order : orders) {
+            if (order.kind() == Order.Kind.MOVE) {
+                return Optional.of(new ServerId(order.server()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Order that keeps the group away from the server. */
+    public Optional<Order> bar(ServerId server) {
+        for (Order order : orders) {
+            if (order.kind() != Order.Kind.MOVE && order.server().equals(server.value())) {
+                return Optional.of(order);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Finds the datum with that id. */

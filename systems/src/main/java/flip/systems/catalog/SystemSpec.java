@@ -3,6 +3,7 @@ package flip.systems.catalog;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Configured system: a named set of data, with the tool that acquires and releases them.
@@ -76,12 +77,28 @@ public record SystemSpec(
         }
     }
 
+    /** Finds the group that has this name, or a datum with this id. */
+    public Optional<DataGroup> groupOf(String datum) {
+        return groups.stream()
+                .filter(group -> group.name().equals(datum) || group.find(datum).isPresent())
+                .findFirst();
+    }
+
     /** The same system with another supervision. */
     public SystemSpec with(Supervision other) {
+        return with(groups, other);
+    }
+
+    /** The same system with other groups. */
+    public SystemSpec with(ImmutableList<DataGroup> others) {
+        return with(others, supervision);
+    }
+
+    private SystemSpec with(ImmutableList<DataGroup> others, Supervision other) {
         return new SystemSpec(
                 name,
                 kind,
-                groups,
+                others,
                 servers,
                 tool,
                 policy,

@@ -1,4 +1,4 @@
-/** Systems, their data and their tools, as configured. */
+/** Systems, their data and their tools, as configured, and the agreed document that has them. */
 @NullMarked
 package flip.systems.catalog;
 

@@ -1,19 +1,25 @@
 package flip.systems.placement;
 
+import static java.util.Comparator.comparingLong;
+
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import flip.membership.wire.Wire;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -21,26 +27,17 @@ import java.util.function.Predicate;
  * Placement of the groups of one system (docs/configuration.md). It depends only on the system and
  * the view. So every server computes the same result, and nobody has to send it.
  *
- * <p>Groups that are on one server each are placed in three rounds. Round 1 gives every group a
- * home: the preferred server, or the next in turn, up or not. Round 2 moves the groups of servers
- * that are not up to servers that are. It starts after the server that got the last group in round
- * 1. So the servers stay within one group of each other. Round 3 moves groups away from servers
- * that are excluded from them.
- *
- * <p>A round moves nothing else. So a failure moves only what the failed server had, and an
- * exclusion only the excluded group.
+ * <p>The document gives each group an order of servers: the one that it was moved to, its home, its
+ * stand-ins, and then all others. The first that may have the group gets it. So a server that goes
+ * loses only what it had, and nothing else moves. {@link Homes} deals those orders.
  */
 public final class Placement {
     private final SystemSpec spec;
     private final View view;
     private final ImmutableMap<ServerId, Fitness> fitness;
     private final ImmutableList<ServerId> up;
-    private final Map<String, ServerId> owners = new TreeMap<>();
 
-    /** Index of the next server in turn. */
-    private int next;
-
-    private Placement(SystemSpec spec, View view) {
+    Placement(SystemSpec spec, View view) {
         this.spec = spec;
         this.view = view;
         fitness = Maps.toMap(spec.servers(), server -> fitness(spec, view, server));
@@ -63,56 +60,69 @@ public final class Placement {
     public static ImmutableSortedMap<String, ImmutableList<ServerId>> of(
             SystemSpec spec, View view) {
         Placement placement = new Placement(spec, view);
-        if (spec.kind() != SystemSpec.Kind.REPLICATE && !placement.up.isEmpty()) {
-            spec.groups().forEach(placement::home);
-            placement.moveTo(group -> placement.up);
-            placement.moveTo(placement::eligible);
+        Function<DataGroup, ImmutableList<ServerId>> owners = placement::owners;
+        if (spec.kind() != SystemSpec.Kind.REPLICATE
+                && !placement.up.isEmpty()
+                && spec.groups().stream().allMatch(group -> group.dealt().isEmpty())) {
+            owners = new Rounds(spec, placement.up, placement::eligible)::owners;
         }
         return spec.groups().stream()
                 .collect(
                         ImmutableSortedMap.toImmutableSortedMap(
-                                String::compareTo, DataGroup::name, placement::owners));
+                                String::compareTo, DataGroup::name, owners));
     }
 
-    private void home(DataGroup group) {
-        group.preferred()
-                .filter(spec.servers()::contains)
-                .ifPresentOrElse(
-                        preferred -> owners.put(group.name(), preferred),
-                        () -> giveToNext(group, spec.servers()));
+    /** All servers of the system, in the order in which they get the group. */
+    public static ImmutableList<ServerId> candidates(SystemSpec spec, DataGroup group) {
+        // Beyond the stand-ins, a hash spreads the groups (Thaler and Ravishankar, 1998).
+        Comparator<ServerId> rest =
+                spec.kind() == SystemSpec.Kind.SHARD
+                        ? comparingLong(
+                                it -> Wire.digest(spec.name() + "/" + group.name() + " " + it))
+                        : comparingLong(spec.servers()::indexOf);
+        return Streams.concat(
+                        group.movedTo().stream(),
+                        group.dealt().stream(),
+                        spec.servers().stream().sorted(rest))
+                .distinct()
+                .collect(ImmutableList.toImmutableList());
     }
 
-    private void moveTo(Function<DataGroup, ImmutableList<ServerId>> allowed) {
-        for (DataGroup group : spec.groups()) {
-            ImmutableList<ServerId> among = allowed.apply(group);
-            if (!among.contains(owners.get(group.name()))) {
-                giveToNext(group, among);
-            }
+    /** What keeps the group away from a server, to follow "X is"; empty if nothing does. */
+    public static Optional<String> obstacle(
+            SystemSpec spec, View view, ServerId server, DataGroup group) {
+        if (!view.isUp(server)) {
+            return view.stateOf(server)
+                    .map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
         }
-    }
-
-    /** Gives the group to the next server in turn that is one of {@code among}. */
-    private void giveToNext(DataGroup group, List<ServerId> among) {
-        ServerId server;
-        do {
-            server = spec.servers().get(next);
-            next = (next + 1) % spec.servers().size();
-        } while (!among.contains(server));
-        owners.put(group.name(), server);
+        if (group.bar(server).isPresent()) {
+            return group.bar(server)
+                    .map(it -> it.kind() == Order.Kind.DRAIN ? "drained" : "banned");
+        }
+        return switch (view.fitness(server, spec.name())) {
+            case UNFIT, RISING -> Optional.of("unfit");
+            case AVOIDED -> Optional.of("avoided");
+            case WAITING -> Optional.of("waiting for the failback");
+            case FIT, FALLING ->
+                    Optional.of("excluded after a failure")
+                            .filter(it -> view.isExcluded(server, spec.name(), group.name()));
+        };
     }
 
     /**
      * Servers that may hold the group: the fittest of those that are up (I13), unless they are
-     * excluded. If that leaves none, exclusions do not count.
+     * excluded. If that leaves none, exclusions do not count. Orders always do.
      */
-    private ImmutableList<ServerId> eligible(DataGroup group) {
+    ImmutableList<ServerId> eligible(DataGroup group) {
+        ImmutableList<ServerId> allowed =
+                group.orders().isEmpty() ? up : only(up, server -> group.bar(server).isEmpty());
         if (view.exclusions().isEmpty()) {
-            return up;
+            return allowed;
         }
         ImmutableList<ServerId> able =
-                only(up, server -> isAble(spec, view, server, group, fitness(server)));
+                only(allowed, server -> isAble(spec, view, server, group, fitness(server)));
         if (able.isEmpty()) {
-            return up;
+            return allowed;
         }
         List<Fitness> found = able.stream().map(this::fitness).distinct().sorted().toList();
         ImmutableList<ServerId> unexcluded =
@@ -134,11 +144,12 @@ public final class Placement {
     }
 
     /**
-     * Returns whether a server gets the group if it is the fittest: it is not excluded for a
-     * failure.
+     * Returns whether a server gets the group if it is the fittest: neither an order nor a failure
+     * keeps it away.
      */
     public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
-        return isAble(spec, view, server, group, fitness(spec, view, server));
+        return group.bar(server).isEmpty()
+                && isAble(spec, view, server, group, fitness(spec, view, server));
     }
 
     private static boolean isAble(
@@ -153,10 +164,25 @@ public final class Placement {
     }
 
     private ImmutableList<ServerId> owners(DataGroup group) {
-        if (spec.kind() == SystemSpec.Kind.REPLICATE) {
-            return eligible(group);
+        ImmutableList<ServerId> eligible = eligible(group);
+        if (spec.kind() == SystemSpec.Kind.REPLICATE || eligible.size() <= 1) {
+            return eligible;
         }
-        ServerId owner = owners.get(group.name());
-        return owner == null ? ImmutableList.of() : ImmutableList.of(owner);
+        // Without all candidates where possible: a failover may place thousands of groups.
+        return ImmutableList.of(
+                group.movedTo()
+                        .filter(eligible::contains)
+                        .or(() -> first(group.dealt(), eligible))
+                        .or(() -> first(candidates(spec, group), eligible))
+                        .orElseThrow());
+    }
+
+    private static Optional<ServerId> first(List<ServerId> servers, List<ServerId> among) {
+        for (ServerId server : servers) {
+            if (among.contains(server)) {
+                return Optional.of(server);
+            }
+        }
+        return Optional.empty();
     }
 }

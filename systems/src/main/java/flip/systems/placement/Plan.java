@@ -12,6 +12,7 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import java.util.Optional;
 public final class Plan {
     private final View view;
     private final Timing timing;
+    private final Revision revision;
     private final ImmutableSortedMap<String, SystemSpec> systems;
     private final ImmutableSortedMap<DataGroupName, PlacedGroup> groups;
 
@@ -38,6 +40,7 @@ public final class Plan {
         this.view = view;
         timing = catalog.configuration().timing();
         systems = catalog.systems();
+        revision = catalog.revision();
         String text = catalog.configuration().text();
         ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all =
                 ImmutableSortedMap.naturalOrder();
@@ -78,6 +81,10 @@ public final class Plan {
 
     public Timing timing() {
         return timing;
+    }
+
+    public Revision revision() {
+        return revision;
     }
 
     public long epoch() {

@@ -47,6 +47,9 @@ public final class AdminClient {
     /** Time after which a silent agent counts as hung. */
     private static final long TIMEOUT_SECONDS = 5;
 
+    /** The same for an answer that other servers take part in. The agent gives up before. */
+    private static final long SLOW_TIMEOUT_SECONDS = 30;
+
     private static final int LONGEST_ANSWER_BYTES = 16 << 20;
 
     @Option(
@@ -79,6 +82,11 @@ public final class AdminClient {
         /** Whether the agent has begun to do what was asked for. */
         public boolean isTaken() {
             return status == 202;
+        }
+
+        /** Whether the agent lost its quorum on the way, and cannot tell what has happened. */
+        public boolean isUnknown() {
+            return status == 504;
         }
 
         public String body() {
@@ -168,14 +176,16 @@ public final class AdminClient {
 
     private Answer asked(String request) throws CommandFailed {
         Path path = socket();
+        boolean isSlow =
+                request.startsWith("POST /v1/orders ") || request.startsWith("GET /v1/keys ");
+        long limit = isSlow ? SLOW_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, SECONDS)
-                    .execute(() -> close(channel));
+            CompletableFuture.delayedExecutor(limit, SECONDS).execute(() -> close(channel));
             channel.connect(UnixDomainSocketAddress.of(path));
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
             return answer(Channels.newInputStream(channel).readNBytes(LONGEST_ANSWER_BYTES));
         } catch (AsynchronousCloseException e) {
-            throw silent(path, "no answer for " + TIMEOUT_SECONDS + " s");
+            throw silent(path, "no answer for " + limit + " s");
         } catch (IOException e) {
             throw silent(path, String.valueOf(e.getMessage()));
         }

@@ -14,6 +14,9 @@ public final class ExitCode {
     /** {@code flip debug replay}: nothing can be compared. */
     public static final int NOT_COMPARED = 2;
 
+    /** A change is agreed and not complete, or its outcome is not known. */
+    public static final int UNFINISHED = 2;
+
     /** No agent answers. */
     public static final int NO_AGENT = 3;
 

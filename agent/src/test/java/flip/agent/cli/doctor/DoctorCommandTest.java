@@ -7,7 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import flip.agent.admin.AdminServer;
-import flip.agent.admin.AdminSource;
+import flip.agent.admin.NoOrders;
 import flip.agent.admin.PastEvent;
 import flip.agent.admin.RecoveryReport;
 import flip.agent.admin.Reports;
@@ -175,7 +175,7 @@ class DoctorCommandTest {
     }
 
     /** The agent of flip1, which does not reach flip2, and whose driver is gone. */
-    private static final class Agent implements AdminSource {
+    private static final class Agent implements NoOrders {
         @Override
         public StatusReport status() {
             return Reports.of(Health.DEGRADED);
@@ -188,11 +188,6 @@ class DoctorCommandTest {
 
         @Override
         public List<PastEvent> events(long afterId) {
-            return List.of();
-        }
-
-        @Override
-        public List<String> failback() {
             return List.of();
         }
 

@@ -1,0 +1,98 @@
+package flip.agent.cli.orders;
+
+import flip.agent.admin.OrderAnswer;
+import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.TextColors;
+import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.json.Problems;
+import flip.membership.protocol.ServerId;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Puts a configuration in force. */
+@Command(
+        name = "apply",
+        description = {
+            "Puts a changed configuration in force on all servers.",
+            "It shows the differences and what would move, and asks. The file needs no key, and no higher version. Orders stay."
+        },
+        footer = {"  flip config > new.json", "  flip apply new.json"})
+final class ApplyCommand implements Callable<Integer> {
+    private final InputStream in;
+
+    @Parameters(paramLabel = "FILE", description = "The new configuration.")
+    private Path file = Path.of("");
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean yes;
+
+    @Mixin private OrderClient client = new OrderClient();
+
+    ApplyCommand(InputStream in) {
+        this.in = in;
+    }
+
+    @Override
+    public Integer call() throws CommandFailed, IOException {
+        Map<String, Object> request = OrderClient.request("apply", "configuration", clusterPart());
+        OrderAnswer preview = client.send(request, true);
+        if (client.isDryRun() || preview.outcome().equals(OrderAnswer.UNCHANGED)) {
+            return client.print(preview);
+        }
+        client.printPreview(preview);
+        if (!yes) {
+            ask();
+        }
+        // What the operator has seen is applied, or nothing.
+        request.put("revision", preview.revision());
+        return client.print(client.send(request, false));
+    }
+
+    /** Reads the file here, so that no key leaves it, and each error has its line. */
+    private String clusterPart() throws CommandFailed {
+        Problems problems;
+        try {
+            problems = new Problems(file.toString(), ConfigurationFile.text(file), false);
+        } catch (ConfigurationFile.Unreadable e) {
+            throw new CommandFailed(
+                    ExitCode.FAILED, file + ": " + e.getMessage() + ". " + e.remedy());
+        }
+        try {
+            return new AgreedCatalogReader(new ServerId("nobody"))
+                    .check(problems)
+                    .configuration()
+                    .text();
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailed(ExitCode.FAILED, file + " has errors: nothing changes");
+        } finally {
+            problems.all().forEach(problem -> client.err().println(problem.report()));
+        }
+    }
+
+    private void ask() throws CommandFailed, IOException {
+        client.out().flush();
+        if (!TextColors.isTerminal(0)) {
+            throw new CommandFailed(
+                    ExitCode.USAGE, "there is no terminal to ask on: add --yes, or --dry-run");
+        }
+        client.err().print("Apply this? [y/N] ");
+        client.err().flush();
+        String line =
+                new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+        if (line == null || !line.strip().matches("(?i)y|yes")) {
+            throw new CommandFailed(ExitCode.FAILED, "nothing was applied");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package flip.agent.cli.orders;
+
+import flip.agent.cli.common.CommandFailed;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Adds and removes data. */
+@Command(
+        name = "data",
+        description = {"Adds or removes addresses."},
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {DataCommand.Add.class, DataCommand.Remove.class},
+        footer = {"  flip data add ip 10.0.0.51", "  flip data remove ip 10.0.0.51"})
+final class DataCommand {
+
+    @Command(
+            name = "add",
+            description = {
+                "Adds addresses to a system.",
+                "Each goes to the server that has the least. Nothing else moves."
+            },
+            footer = {"  flip data add ip 10.0.0.51 10.0.0.52"})
+    static final class Add implements Callable<Integer> {
+        @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
+        private String system = "";
+
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "DATUM",
+                description = "The addresses or jobs.")
+        private List<String> data = List.of();
+
+        @Mixin private OrderClient client = new OrderClient();
+
+        @Override
+        public Integer call() throws CommandFailed {
+            return client.run("data add", "system", system, "data", data);
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {"Removes addresses from a system, and from their servers."},
+            footer = {"  flip data remove ip 10.0.0.51"})
+    static final class Remove implements Callable<Integer> {
+        @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
+        private String system = "";
+
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "DATUM",
+                description = "The addresses or jobs.")
+        private List<String> data = List.of();
+
+        @Mixin private OrderClient client = new OrderClient();
+
+        @Override
+        public Integer call() throws CommandFailed {
+            return client.run("data remove", "system", system, "data", data);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package flip.agent.cli.orders;
+
+import flip.agent.admin.Answers;
+import flip.agent.cli.common.AdminClient;
+import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.ExitCode;
+import flip.agent.script.OutputLines;
+import java.util.List;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Common part of the commands that only ask the agent, and print its answer. */
+final class Question {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin private AdminClient client = new AdminClient();
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    <T> T ask(String path, Class<T> type) throws CommandFailed {
+        AdminClient.Answer answer = client.get(path);
+        if (!answer.isOk()) {
+            throw new CommandFailed(ExitCode.FAILED, OutputLines.printable(answer.complaint()));
+        }
+        return answer.as(text -> Answers.read(text, type));
+    }
+
+    /** Prints the answer as JSON, or as these lines. Returns the exit code. */
+    <T> int show(String path, Class<T> type, Function<T, List<String>> lines) throws CommandFailed {
+        T answer = ask(path, type);
+        return print(answer, lines.apply(answer));
+    }
+
+    int print(Object answer, List<String> lines) {
+        (json ? List.of(Answers.write(answer)) : lines)
+                .forEach(spec.commandLine().getOut()::println);
+        return 0;
+    }
+}

@@ -1,0 +1,5 @@
+/** Commands that change a running cluster, or explain it (docs/changes.md). */
+@NullMarked
+package flip.agent.cli.orders;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,195 @@
+package flip.agent.config;
+
+import com.google.common.net.HostAndPort;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import flip.systems.catalog.Document;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A valid configuration that a command changes. The result has to be checked like a file. A refusal
+ * is an {@link IllegalArgumentException} with a sentence for the operator.
+ */
+public final class ConfigEdit {
+    private static final Gson GSON =
+            new GsonBuilder().disableHtmlEscaping().serializeNulls().setPrettyPrinting().create();
+
+    private static final int USUAL_PORT = 2200;
+
+    private final JsonObject root;
+
+    /** Begins with the text of a file, or of a document. */
+    public ConfigEdit(String text) {
+        root = JsonParser.parseString(Document.filePart(text)).getAsJsonObject();
+    }
+
+    public JsonObject json() {
+        return root;
+    }
+
+    /** The text for people. */
+    public String text() {
+        return GSON.toJson(root) + "\n";
+    }
+
+    public ConfigEdit version(long version) {
+        root.addProperty("version", version);
+        return this;
+    }
+
+    /** Keeps the keys of this server, and takes the cluster's part from another text. */
+    public ConfigEdit clusterPartOf(JsonObject other) {
+        root.keySet().removeIf(key -> ConfigKeys.SHARED.contains(key) && !other.has(key));
+        other.asMap().forEach(root::add);
+        return this;
+    }
+
+    /**
+     * Adds a server.
+     *
+     * @param address host, with or without a port
+     */
+    public ConfigEdit addServer(String id, String address, List<String> systems, boolean votes) {
+        if (servers().has(id)) {
+            throw new IllegalArgumentException("there is a server " + id + " already");
+        }
+        followMajority();
+        HostAndPort at = hostAndPort(address);
+        JsonObject server = new JsonObject();
+        server.addProperty("ip", at.getHost());
+        server.addProperty("port", at.getPortOrDefault(commonPort()));
+        if (!systems.isEmpty()) {
+            server.add("systems", GSON.toJsonTree(systems));
+        }
+        if (!votes) {
+            server.addProperty("voter", false);
+        }
+        servers().add(id, server);
+        return this;
+    }
+
+    private static HostAndPort hostAndPort(String address) {
+        try {
+            return HostAndPort.fromString(address);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    address
+                            + " is no address: write 10.0.0.4, 10.0.0.4:2200, [2001:db8::4]:2200 or a name",
+                    e);
+        }
+    }
+
+    private int commonPort() {
+        List<Integer> ports =
+                servers().asMap().values().stream()
+                        .map(server -> server.getAsJsonObject().get("port").getAsInt())
+                        .distinct()
+                        .toList();
+        return ports.size() == 1 ? ports.get(0) : USUAL_PORT;
+    }
+
+    /** Removes a server, also from each {@code prefer}. */
+    public ConfigEdit removeServer(String id) {
+        if (!servers().has(id)) {
+            throw new IllegalArgumentException(
+                    "there is no server " + id + "; the servers are " + servers().keySet());
+        }
+        followMajority();
+        servers().remove(id);
+        JsonPrimitive name = new JsonPrimitive(id);
+        for (String system : systems().keySet()) {
+            for (JsonElement datum : list(systems().getAsJsonObject(system), "data")) {
+                if (datum instanceof JsonObject object && object.has("prefer")) {
+                    if (object.get("prefer") instanceof JsonArray several) {
+                        several.asList().removeIf(name::equals);
+                    } else if (object.get("prefer").equals(name)) {
+                        object.remove("prefer");
+                    }
+                }
+            }
+        }
+        return this;
+    }
+
+    /** A {@code quorum} that only spells the majority out stays a majority. */
+    private void followMajority() {
+        JsonPrimitive no = new JsonPrimitive(false);
+        long voters =
+                servers().asMap().values().stream()
+                        .filter(it -> !no.equals(it.getAsJsonObject().get("voter")))
+                        .count();
+        if (root.has("quorum") && root.get("quorum").getAsLong() == voters / 2 + 1) {
+            root.remove("quorum");
+        }
+    }
+
+    public ConfigEdit addData(String system, List<String> ids) {
+        JsonArray data = data(system);
+        ids.forEach(data::add);
+        return this;
+    }
+
+    /** Removes data, and whole groups by their names. */
+    public ConfigEdit removeData(String system, List<String> ids) {
+        JsonArray data = data(system);
+        for (String id : ids) {
+            Predicate<JsonElement> isIt =
+                    item ->
+                            new JsonPrimitive(id)
+                                    .equals(
+                                            item instanceof JsonObject object
+                                                    ? object.get("id")
+                                                    : item);
+            boolean found = false;
+            for (JsonElement item : data) {
+                found |=
+                        item instanceof JsonObject object
+                                && list(object, "group").asList().removeIf(isIt);
+            }
+            if (!found && !data.asList().removeIf(isIt)) {
+                throw new IllegalArgumentException("system " + system + " has no datum " + id);
+            }
+        }
+        data.asList()
+                .removeIf(
+                        it ->
+                                it instanceof JsonObject group
+                                        && group.has("group")
+                                        && list(group, "group").isEmpty());
+        return this;
+    }
+
+    private JsonArray data(String name) {
+        if (!systems().has(name)) {
+            throw new IllegalArgumentException(
+                    "there is no system " + name + "; the systems are " + systems().keySet());
+        }
+        JsonObject system = systems().getAsJsonObject(name);
+        if (!system.has("data")) {
+            // A job without data has one datum of its own name.
+            system.add("data", GSON.toJsonTree(system.has("run") ? List.of(name) : List.of()));
+        }
+        return system.getAsJsonArray("data");
+    }
+
+    private JsonObject servers() {
+        return root.getAsJsonObject("servers");
+    }
+
+    private JsonObject systems() {
+        return root.get("cluster") instanceof JsonObject cluster
+                        && cluster.get("system") instanceof JsonObject all
+                ? all
+                : new JsonObject();
+    }
+
+    private static JsonArray list(JsonObject of, String key) {
+        return of.get(key) instanceof JsonArray items ? items : new JsonArray();
+    }
+}

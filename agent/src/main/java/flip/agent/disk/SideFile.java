@@ -1,0 +1,62 @@
+package flip.agent.disk;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** A private text file beside the state file. A crash leaves the old text or the new one. */
+public record SideFile(Path path) {
+    /** Longest text: more than any configuration file has. */
+    private static final int LIMIT_BYTES = 4 * 1024 * 1024;
+
+    /**
+     * Reads the text; empty if there is no such file. A link, or a file of another user, is
+     * refused.
+     */
+    public Optional<String> read() throws DataDirRefused {
+        DataDir.checkPlain(path);
+        StateFile.checkOwner(path);
+        try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
+            return Optional.of(new String(in.readNBytes(LIMIT_BYTES), StandardCharsets.UTF_8));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw DataDirRefused.of("read", path, e);
+        }
+    }
+
+    /** Replaces the text, and returns when it is durable. Not for two threads at a time. */
+    public void write(String text) throws DataDirRefused {
+        Path temporary = path.resolveSibling(path.getFileName() + ".new");
+        try {
+            FileOps.SYSTEM.write(temporary, text.getBytes(StandardCharsets.UTF_8));
+            FileOps.SYSTEM.replace(temporary, path);
+            FileOps.SYSTEM.syncFolder(path.toAbsolutePath().resolveSibling(""));
+        } catch (IOException e) {
+            throw DataDirRefused.of("write", path, e);
+        }
+    }
+
+    /** Deletes the files of a folder that match a glob, but for the newest ones. */
+    public static void keepNewest(Path folder, String glob, int count) throws DataDirRefused {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
+            List<Path> files = Lists.newArrayList(found);
+            files.sort(Comparator.comparingLong(it -> -it.toFile().lastModified()));
+            for (Path old : Iterables.skip(files, count)) {
+                Files.deleteIfExists(old);
+            }
+        } catch (IOException e) {
+            throw DataDirRefused.of("tidy", folder, e);
+        }
+    }
+}

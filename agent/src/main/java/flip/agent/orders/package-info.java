@@ -1,0 +1,7 @@
+/**
+ * Changes of a running cluster: commands, files that are read again, and keys (docs/changes.md).
+ */
+@NullMarked
+package flip.agent.orders;
+
+import org.jspecify.annotations.NullMarked;

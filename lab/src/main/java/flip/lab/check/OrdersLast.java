@@ -1,0 +1,101 @@
+package flip.lab.check;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import flip.membership.Notice;
+import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.NodeStatus;
+import flip.systems.Run;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * I14: a confirmed order is never lost. Its document was chosen, and is on the disks of a quorum.
+ * Each later document was made from the one before it. No server acquires data against an order.
+ */
+public final class OrdersLast implements Invariant {
+    private final Truth truth;
+
+    /** The document from which each one was made. */
+    private final Map<ConfigVersion, ConfigVersion> bases = new LinkedHashMap<>();
+
+    private final SetMultimap<ConfigVersion, View> chosenWith = LinkedHashMultimap.create();
+
+    /** Identities of the disks on which each text has been in force. */
+    private final SetMultimap<String, Long> disks = LinkedHashMultimap.create();
+
+    private long confirmed;
+
+    OrdersLast(Truth truth) {
+        this.truth = truth;
+    }
+
+    /** An operator has made a document from another one. */
+    public void drafted(ConfigVersion next, ConfigVersion base) {
+        bases.put(next, base);
+    }
+
+    /** Number of changes that were confirmed to their operators. */
+    public long confirmed() {
+        return confirmed;
+    }
+
+    @Override
+    public void durable(ServerId server, PersistentState state) {
+        disks.put(state.configurationText(), state.identity());
+    }
+
+    @Override
+    public void chosen(Choice choice) {
+        ConfigVersion next = choice.view().configVersion();
+        chosenWith.put(next, choice.view());
+        ConfigVersion before = choice.before().map(View::configVersion).orElse(next);
+        if (!before.equals(next) && !before.equals(bases.get(next))) {
+            throw new Violation(
+                    "I14", next + " replaces " + before + ", and was made from " + bases.get(next));
+        }
+    }
+
+    @Override
+    public void told(ServerId server, Notice notice) {
+        if (notice instanceof Notice.ProposalEnded ended
+                && ended.outcome() == Notice.ProposalEnded.Outcome.CONFIRMED) {
+            confirmed++;
+            Set<Long> having = disks.get(truth.document(ended.proposed()).configuration().text());
+            if (chosenWith.get(ended.proposed()).stream()
+                    .noneMatch(
+                            view ->
+                                    view.isQuorum(
+                                            (voter, identity) -> having.contains(identity)))) {
+                throw new Violation(
+                        "I14", server + " confirms " + ended.proposed() + ", which no quorum has");
+            }
+        }
+    }
+
+    @Override
+    public void running(ServerId server, Run run, NodeStatus status) {
+        if (run.verb() != Verb.ALIVE
+                || status.view().configVersion().version() != status.configurationVersion()) {
+            return;
+        }
+        Catalog document = truth.document(status.view().configVersion());
+        SystemSpec spec = document.systems().get(run.system());
+        if (spec != null
+                && spec.groups().stream()
+                        .anyMatch(
+                                it ->
+                                        it.find(run.datum()).isPresent()
+                                                && it.bar(server).isPresent())) {
+            throw new Violation(
+                    "I14", server + " starts alive of " + run.datum() + " against an order");
+        }
+    }
+}

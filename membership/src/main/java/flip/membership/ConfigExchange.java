@@ -1,0 +1,215 @@
+package flip.membership;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.Notice.ProposalEnded.Outcome;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Brings configurations to this server, and proposes those of its operator. A proposal is a compare
+ * and swap: it is offered for one view after the other, while its base is in force (R21).
+ */
+final class ConfigExchange {
+    /** Shortest life of a candidate. A long text needs time to travel, and to be read. */
+    private static final Duration SHORTEST_CANDIDACY = Duration.ofSeconds(2);
+
+    /** Candidacies that a proposal may take. The first may be lost to a rival. */
+    private static final int TRIES = 3;
+
+    private record Proposal(ClusterConfig configuration, long base, Moment until) {}
+
+    private final LocalServer self;
+    private final Prober prober;
+    private Optional<Proposal> pending = Optional.empty();
+
+    ConfigExchange(LocalServer self, Prober prober) {
+        this.self = self;
+        this.prober = prober;
+    }
+
+    private Duration candidacy() {
+        return Comparators.max(SHORTEST_CANDIDACY, self.timing().longestBinding());
+    }
+
+    /** Reason why a configuration is refused at once; empty when it would be proposed. */
+    Optional<String> whyNot(Moment now, ClusterConfig next) {
+        View known = self.knownView();
+        if (!known.isFormed()) {
+            return Optional.of("this server belongs to no cluster yet");
+        }
+        if (!self.reachesQuorum(now)) {
+            return Optional.of("no quorum: " + count(now, known.voters(), known.quorum()));
+        }
+        if (!known.hasRoomFor(next.roster())) {
+            return Optional.of(
+                    "more than "
+                            + View.MOST_SERVERS
+                            + " servers would have been configured since the cluster was formed; give new servers"
+                            + " the ids of servers that are gone");
+        }
+        ImmutableSortedSet<ServerId> staying = known.votersUnder(next);
+        int quorum = next.quorumOf(staying.size());
+        if (staying.isEmpty()) {
+            return Optional.of("no voter would be left: first add the new ones, and start them");
+        }
+        return reached(now, staying) < quorum
+                ? Optional.of("no quorum would be left: " + count(now, staying, quorum))
+                : Optional.empty();
+    }
+
+    private long reached(Moment now, ImmutableSortedSet<ServerId> voters) {
+        View known = self.knownView();
+        return voters.stream()
+                .filter(id -> self.isReached(now, id, known.stateOf(id).orElseThrow().identity()))
+                .count();
+    }
+
+    private String count(Moment now, ImmutableSortedSet<ServerId> voters, int quorum) {
+        return reached(now, voters)
+                + " of "
+                + voters.size()
+                + " voters reached, "
+                + quorum
+                + " needed";
+    }
+
+    /**
+     * Proposes a configuration. A {@link Notice.ProposalEnded} follows.
+     *
+     * @param base version from which it was made
+     */
+    void propose(Moment now, ClusterConfig next, long base, Effects effects) {
+        Optional<String> refusal =
+                pending.isPresent()
+                        ? Optional.of("another change is under way on this server")
+                        : whyNot(now, next);
+        if (refusal.isPresent()) {
+            tell(next, Outcome.REFUSED, refusal.get(), effects);
+        } else if (base != self.knownView().configVersion().version() || next.version() <= base) {
+            tell(next, Outcome.OVERTAKEN, "", effects);
+        } else {
+            Moment until = now.plus(candidacy().multipliedBy(TRIES));
+            pending = Optional.of(new Proposal(next, base, until));
+        }
+    }
+
+    /** Offers the proposal for the known view, or ends it. It is called after every event. */
+    void update(Moment now, Effects effects) {
+        if (pending.isEmpty()) {
+            return;
+        }
+        Proposal proposal = pending.get();
+        ClusterConfig next = proposal.configuration();
+        View known = self.knownView();
+        ConfigVersion inForce = known.configVersion();
+        boolean chosen = inForce.equals(next.configVersion());
+        if (chosen && isOnQuorum(now, next)) {
+            end(Outcome.CONFIRMED, "", effects);
+        } else if (!chosen && inForce.version() > next.version()) {
+            end(Outcome.UNKNOWN, "later changes have come into force meanwhile", effects);
+        } else if (!chosen && inForce.version() != proposal.base()) {
+            end(Outcome.OVERTAKEN, "", effects);
+        } else if (!now.isBefore(proposal.until())) {
+            end(Outcome.UNKNOWN, "no quorum has confirmed it in time", effects);
+        } else if (self.reachesQuorum(now)
+                && self.knownConfigs().wants(now, next.configVersion(), known)) {
+            takeCandidate(now, next, effects);
+        }
+    }
+
+    /** I14: returns whether a quorum of the present voters has the configuration in force. */
+    private boolean isOnQuorum(Moment now, ClusterConfig chosen) {
+        View known = self.knownView();
+        return known.isQuorum(
+                (voter, identity) -> {
+                    if (voter.equals(self.id())) {
+                        PersistentState durable = self.stateTracker().durable();
+                        return durable.identity() == identity
+                                && durable.knownView().equals(known)
+                                && durable.configurationText().equals(chosen.text());
+                    }
+                    MemberIdentity member = self.members().identity(voter, identity);
+                    return member.offers(chosen)
+                            && member.epoch() >= known.epoch()
+                            && self.isReached(now, voter, identity);
+                });
+    }
+
+    private void end(Outcome outcome, String reason, Effects effects) {
+        tell(pending.orElseThrow().configuration(), outcome, reason, effects);
+        pending = Optional.empty();
+    }
+
+    private static void tell(ClusterConfig of, Outcome outcome, String reason, Effects effects) {
+        effects.note(new Notice.ProposalEnded(of.configVersion(), outcome, reason));
+    }
+
+    private void takeCandidate(Moment now, ClusterConfig candidate, Effects effects) {
+        self.knownConfigs().takeCandidate(candidate, self.knownView(), now.plus(candidacy()));
+        taken(now, effects);
+    }
+
+    private void taken(Moment now, Effects effects) {
+        self.rememberConfigurations(self.knownView());
+        prober.tell(now, effects); // A quorum must hear which servers have the configuration.
+    }
+
+    /** Takes a text that this server asked for. */
+    void offered(Moment now, Header header, Message.ConfigurationOffered offer, Effects effects) {
+        Optional<ClusterConfig> usable = read(header.sender(), offer, effects);
+        if (usable.isEmpty()) {
+            return;
+        }
+        ClusterConfig read = usable.get();
+        KnownConfigs knownConfigs = self.knownConfigs();
+        View known = self.knownView();
+        if (!known.isFormed()) {
+            ClusterConfig here = knownConfigs.latest();
+            effects.note(
+                    new Notice.ConfigDiffers(
+                            self.id(), header.sender(), here.version(), here.text(), read.text()));
+        } else if (knownConfigs.inForce(known).isEmpty()
+                && read.configVersion().equals(known.configVersion())) {
+            knownConfigs.takeInForce(read);
+            effects.add(new Effect.Install(self.stateTracker().durable().knownView()));
+            taken(now, effects);
+        } else if (header.configVersion().equals(read.configVersion())
+                && self.isCandidateWanted(now, header)) {
+            takeCandidate(now, read, effects);
+        }
+    }
+
+    /** Reads a configuration text, if this version of flip understands all of it. */
+    private Optional<ClusterConfig> read(
+            ServerId from, Message.ConfigurationOffered offer, Effects effects) {
+        String fault = "this version of flip does not know all that is in it";
+        try {
+            ClusterConfig read = self.knownConfigs().read(offer.text());
+            if (read.configVersion().equals(offer.configVersion())) {
+                return Optional.of(read);
+            }
+        } catch (IllegalArgumentException wrong) {
+            fault = String.valueOf(wrong.getMessage());
+        }
+        if (!self.knownConfigs().isRefused(offer.configVersion())) {
+            self.knownConfigs().refused(offer.configVersion());
+            effects.warn(
+                    "version "
+                            + offer.configVersion().version()
+                            + " of the configuration, which "
+                            + from
+                            + " offers, is refused and not asked for again: "
+                            + fault);
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,211 @@
+package flip.systems.catalog;
+
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Lists;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.ServerId;
+import flip.membership.wire.Wire;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+
+/**
+ * Text of the one document that a quorum agrees to. The file's part comes first, then a line with
+ * two hyphens. The other lines have their fields between tabs:
+ *
+ * <pre>
+ * revision  NUMBER  AUTHOR  SUMMARY
+ * key       ID
+ * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON
+ * homes     SYSTEM  SERVERS  SERVERS ...
+ * </pre>
+ *
+ * <p>SERVERS are the home and the stand-ins of one group. Each is its place among the servers of
+ * the system, in two hexadecimal digits. A text without this part is of an earlier version of flip.
+ */
+public final class Document {
+    private static final String BETWEEN = "\n--\n";
+    private static final int HEX = 16;
+
+    private Document() {}
+
+    /** The file's part of a text. */
+    public static String filePart(String text) {
+        int end = text.indexOf(BETWEEN);
+        return end < 0 ? text : text.substring(0, end);
+    }
+
+    /**
+     * Makes the catalog of a document.
+     *
+     * @param file catalog whose configuration it has
+     * @param dealt home and stand-ins of each group
+     * @throws IllegalArgumentException when the text would be too long
+     */
+    public static Catalog of(
+            Catalog file,
+            long number,
+            Revision revision,
+            BiFunction<SystemSpec, DataGroup, List<ServerId>> dealt) {
+        ImmutableSortedMap.Builder<String, SystemSpec> builder = ImmutableSortedMap.naturalOrder();
+        for (SystemSpec spec : file.systems().values()) {
+            ImmutableList.Builder<DataGroup> groups = ImmutableList.builder();
+            for (DataGroup group : spec.groups()) {
+                groups.add(
+                        new DataGroup(
+                                group.name(),
+                                group.data(),
+                                group.preferred(),
+                                ImmutableList.copyOf(dealt.apply(spec, group)),
+                                concerning(spec, group, revision.orders())));
+            }
+            builder.put(spec.name(), spec.with(groups.build()));
+        }
+        ImmutableSortedMap<String, SystemSpec> systems = builder.buildOrThrow();
+        ClusterConfig base = file.configuration();
+        String text = filePart(base.text()) + BETWEEN + lines(number, revision, systems);
+        return new Catalog(
+                new ClusterConfig(
+                        number,
+                        Wire.digest(text),
+                        base.quorum(),
+                        base.roster(),
+                        base.timing(),
+                        text,
+                        base.file()),
+                systems,
+                file.weights(),
+                revision);
+    }
+
+    private static ImmutableList<Order> concerning(
+            SystemSpec spec, DataGroup group, List<Order> orders) {
+        return orders.isEmpty()
+                ? ImmutableList.of()
+                : orders.stream()
+                        .filter(order -> order.concerns(spec.name(), group.name()))
+                        .collect(ImmutableList.toImmutableList());
+    }
+
+    private static String lines(long number, Revision revision, Map<String, SystemSpec> systems) {
+        StringBuilder text = new StringBuilder();
+        line(text, "revision", number, revision.author(), revision.summary());
+        revision.keyIds().forEach(id -> line(text, "key", id));
+        for (Order it : revision.orders()) {
+            Order.Note note = it.note();
+            line(
+                    text,
+                    "order",
+                    it.kind(),
+                    it.server(),
+                    it.system(),
+                    it.group(),
+                    note.author(),
+                    note.atMillis(),
+                    note.untilMillis(),
+                    note.reason());
+        }
+        for (SystemSpec spec : systems.values()) {
+            text.append("homes\t").append(spec.name());
+            for (DataGroup group : spec.groups()) {
+                text.append('\t');
+                for (ServerId server : group.dealt()) {
+                    int place = spec.servers().indexOf(server);
+                    text.append(Character.forDigit(place / HEX, HEX))
+                            .append(Character.forDigit(place % HEX, HEX));
+                }
+            }
+            text.append('\n');
+        }
+        return text.toString();
+    }
+
+    private static void line(StringBuilder text, Object... fields) {
+        Joiner.on('\t').appendTo(text, fields).append('\n');
+    }
+
+    /**
+     * Reads a text. What this version does not know is left out, so the digest is another one.
+     *
+     * @param files reads the file's part
+     * @throws IllegalArgumentException when the text is no document
+     */
+    public static Catalog read(String text, CatalogReader files) {
+        String filePart = filePart(text);
+        Catalog file = files.read(filePart);
+        if (filePart.length() == text.length()) {
+            return file;
+        }
+        String rest = text.substring(filePart.length() + BETWEEN.length());
+        List<List<String>> lines =
+                Lists.transform(
+                        Splitter.on('\n').splitToList(rest), Splitter.on('\t')::splitToList);
+        ImmutableList.Builder<Order> orders = ImmutableList.builder();
+        ImmutableList.Builder<String> keyIds = ImmutableList.builder();
+        Map<String, List<String>> homes = new TreeMap<>();
+        for (List<String> line : lines) {
+            switch (line.get(0)) {
+                case "key" -> keyIds.add(field(line, 1));
+                case "order" -> orders.add(order(line));
+                case "homes" -> homes.put(field(line, 1), line);
+                default -> {}
+            }
+        }
+        List<String> first = lines.get(0);
+        return of(
+                file,
+                Long.parseLong(field(first, 1)),
+                new Revision(field(first, 2), field(first, 3), orders.build(), keyIds.build()),
+                (spec, group) -> {
+                    int place = Collections.binarySearch(spec.groups(), group);
+                    return servers(
+                            spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));
+                });
+    }
+
+    private static Order order(List<String> line) {
+        return new Order(
+                Order.Kind.valueOf(field(line, 1)),
+                field(line, 2),
+                field(line, 3),
+                field(line, 4),
+                new Order.Note(
+                        field(line, 5),
+                        Long.parseLong(field(line, 6)),
+                        Long.parseLong(field(line, 7)),
+                        field(line, 8)));
+    }
+
+    private static List<ServerId> servers(SystemSpec spec, String digits) {
+        List<ServerId> servers = new ArrayList<>();
+        for (int at = 0; at + 2 <= digits.length(); at += 2) {
+            int place = Integer.parseInt(digits, at, at + 2, HEX);
+            if (place < 0
+                    || place >= spec.servers().size()
+                    || servers.contains(spec.servers().get(place))) {
+                throw new IllegalArgumentException(
+                        "the homes of " + spec.name() + " do not fit its servers");
+            }
+            servers.add(spec.servers().get(place));
+        }
+        if (servers.isEmpty()
+                != (spec.kind() == SystemSpec.Kind.REPLICATE || spec.servers().isEmpty())) {
+            throw new IllegalArgumentException(
+                    "the homes of " + spec.name() + " do not fit its type");
+        }
+        return servers;
+    }
+
+    private static String field(List<String> line, int at) {
+        if (at >= line.size()) {
+            throw new IllegalArgumentException("a line of the document is missing, or too short");
+        }
+        return line.get(at);
+    }
+}

@@ -1,0 +1,47 @@
+package flip.systems.placement;
+
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import java.util.List;
+import java.util.Optional;
+
+/** Homes and owners before a change. A group is found by its data, because its name may change. */
+final class Former {
+    private final Plan plan;
+
+    /** Homes for a document of an earlier version of flip, which has none. */
+    private final Optional<Homes> implied;
+
+    Former(Catalog before, View view) {
+        plan = new Plan(before, view, before.configuration().roster().ids().first());
+        boolean isFile =
+                before.configuration().file().equals(before.configuration().configVersion());
+        implied = isFile ? Optional.of(Homes.first(before)) : Optional.empty();
+    }
+
+    /** Home and stand-ins; empty for a new group. */
+    List<ServerId> dealt(SystemSpec spec, DataGroup group) {
+        return find(spec, group)
+                .map(
+                        was ->
+                                implied.map(it -> it.of(was.spec(), was.group()))
+                                        .orElse(was.group().dealt()))
+                .orElse(List.of());
+    }
+
+    Optional<ServerId> owner(SystemSpec spec, DataGroup group) {
+        return find(spec, group)
+                .filter(was -> was.spec().kind() != SystemSpec.Kind.REPLICATE)
+                .flatMap(was -> was.owners().stream().findFirst());
+    }
+
+    private Optional<PlacedGroup> find(SystemSpec spec, DataGroup group) {
+        return group.data().stream()
+                .flatMap(datum -> plan.find(new DatumName(spec.name(), datum.id())).stream())
+                .findFirst();
+    }
+}

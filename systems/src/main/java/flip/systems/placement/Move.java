@@ -1,0 +1,61 @@
+package flip.systems.placement;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Sets;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Change of the owners of one datum.
+ *
+ * @param from empty for a datum that is new, or on no server
+ * @param to empty for a datum that is removed, or goes to no server
+ */
+public record Move(DatumName datum, ImmutableList<ServerId> from, ImmutableList<ServerId> to) {
+    /** All moves from one document and view to another, by system and datum. */
+    public static ImmutableList<Move> between(
+            Catalog before, View view, Catalog after, View later) {
+        Map<DatumName, ImmutableList<ServerId>> from = owners(before, view);
+        Map<DatumName, ImmutableList<ServerId>> to = owners(after, later);
+        ImmutableList<ServerId> nobody = ImmutableList.of();
+        return new TreeSet<>(Sets.union(from.keySet(), to.keySet()))
+                .stream()
+                        .map(
+                                name ->
+                                        new Move(
+                                                name,
+                                                from.getOrDefault(name, nobody),
+                                                to.getOrDefault(name, nobody)))
+                        .filter(move -> !new TreeSet<>(move.from).equals(new TreeSet<>(move.to)))
+                        .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Moves of all data, from no server to their owners. */
+    public static ImmutableList<Move> ofAll(Catalog catalog, View view) {
+        return owners(catalog, view).entrySet().stream()
+                .map(it -> new Move(it.getKey(), ImmutableList.of(), it.getValue()))
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    private static Map<DatumName, ImmutableList<ServerId>> owners(Catalog catalog, View view) {
+        Map<DatumName, ImmutableList<ServerId>> owners = new TreeMap<>();
+        for (SystemSpec spec : catalog.systems().values()) {
+            List<ImmutableList<ServerId>> placed = Placement.of(spec, view).values().asList();
+            for (int at = 0; at < placed.size(); at++) {
+                ImmutableList<ServerId> servers = placed.get(at);
+                spec.groups()
+                        .get(at)
+                        .data()
+                        .forEach(it -> owners.put(new DatumName(spec.name(), it.id()), servers));
+            }
+        }
+        return owners;
+    }
+}

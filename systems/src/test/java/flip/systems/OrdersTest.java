@@ -1,0 +1,194 @@
+package flip.systems;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.Rules;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.Document;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.Order.Kind;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Draft;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Orders to three running nodes. The home of x is a, and that of y is b. */
+class OrdersTest {
+    private static final Duration A_WHILE = Duration.ofSeconds(5);
+    private static final List<String> IDS = List.of("a", "b", "c");
+
+    private Catalog file = Given.documented();
+    private Catalog inForce = file;
+    private Neighborhood all = new Neighborhood(file, this::read);
+
+    private Catalog read(String text) {
+        return Document.read(text, part -> file);
+    }
+
+    private void start(Duration failback) {
+        Supervision supervision = Supervision.of(ImmutableList.of(), false, failback, Program.NONE);
+        file =
+                Given.catalog(
+                        IDS.stream().map(Given::server).toList(),
+                        Given.stopping(Given.spec(IDS, "x", "y")).with(supervision));
+        inForce = Draft.first(file);
+        all = new Neighborhood(inForce, this::read);
+        all.allStart();
+        all.passes(A_WHILE.multipliedBy(2));
+    }
+
+    private static Order order(Kind kind, String server, String system, String group) {
+        return new Order(kind, server, system, group, new Order.Note("root@c", 1, 0, ""));
+    }
+
+    private void change(UnaryOperator<Draft> change) {
+        Draft draft = new Draft(inForce, all.house("c").node().view());
+        inForce = change.apply(draft).finish("root@c", "a change");
+        all.house("c").proposes(inForce.configuration().text());
+        all.passes(A_WHILE);
+    }
+
+    private void give(Kind kind, String server, String system, String group) {
+        change(draft -> draft.give(order(kind, server, system, group)));
+    }
+
+    private void endOrders() {
+        change(draft -> draft.end(order -> true));
+    }
+
+    private void crash(String server) {
+        all.house(server).dies();
+        all.house(server).held.clear();
+        all.passes(A_WHILE.multipliedBy(2));
+    }
+
+    private void restart(String server) {
+        all.house(server).starts(Draft.first(file), this::read, Rules.ALL);
+        all.passes(A_WHILE.multipliedBy(2));
+    }
+
+    private void assertTable(String... rows) {
+        assertThat(all.table()).containsExactly(rows);
+        assertThat(all.mostHolders.values()).containsOnly(1);
+    }
+
+    @Test
+    void aDrainedServerHoldsNothingEvenAfterItsRestartAndStillVotes() {
+        start(Duration.ZERO);
+
+        give(Kind.DRAIN, "a", "", "");
+        assertTable("x c", "y b");
+        crash("a");
+        restart("a");
+        crash("b");
+        assertTable("x c", "y c");
+
+        endOrders();
+        assertTable("x a", "y c");
+    }
+
+    @Test
+    void aMovedDatumFailsOverAndReturns() {
+        start(Duration.ZERO);
+
+        give(Kind.MOVE, "b", "ip", "x");
+        assertTable("x b", "y b");
+        crash("b");
+        assertThat(all.table()).hasSize(2).noneMatch(row -> row.endsWith("b"));
+        restart("b");
+        assertTable("x b", "y b");
+    }
+
+    @Test
+    void aManualFailbackWaitsForTheOperator() {
+        start(Supervision.MANUAL);
+        crash("a");
+
+        restart("a");
+        all.passes(Duration.ofSeconds(30));
+        assertTable("x c", "y b");
+
+        give(Kind.FAILBACK, "", "", "");
+        assertTable("x a", "y b");
+    }
+
+    @Test
+    void nothingRunsDuringAPause() {
+        start(Duration.ZERO);
+        give(Kind.PAUSE, "", "", "");
+        IDS.forEach(id -> all.house(id).runs.clear());
+
+        give(Kind.MOVE, "c", "ip", "y");
+        crash("a");
+        assertThat(IDS).allMatch(id -> all.house(id).runs.isEmpty());
+
+        change(draft -> draft.end(order -> order.kind() == Kind.PAUSE));
+        assertThat(all.table()).hasSize(2).contains("y c");
+    }
+
+    /** I3: the others may resume without this server. */
+    @Test
+    void aPausedServerThatLosesItsLeaseStillReleases() {
+        start(Duration.ZERO);
+        give(Kind.PAUSE, "", "", "");
+
+        all.cut("a");
+        all.passes(A_WHILE);
+        assertTable("y b");
+
+        endOrders();
+        assertTable("x c", "y b");
+    }
+
+    @Test
+    void anOrderThatCannotBeKeptIsRefused() {
+        start(Duration.ZERO);
+        give(Kind.DRAIN, "a", "", "");
+        give(Kind.BAN, "b", "ip", "");
+
+        assertThatThrownBy(() -> give(Kind.DRAIN, "c", "", ""))
+                .hasMessageStartingWith("no other server is ready to take ip/x from c");
+        assertThatThrownBy(() -> give(Kind.MOVE, "a", "ip", "x"))
+                .hasMessage("a cannot take ip/x now, because it is drained");
+        assertThatThrownBy(() -> give(Kind.MOVE, "c", "ip", "z"))
+                .hasMessage("system ip has no datum z");
+        assertThatThrownBy(() -> give(Kind.DRAIN, "d", "", ""))
+                .hasMessage("there is no server d; the servers are [a, b, c]");
+    }
+
+    @Test
+    void aPauseRefusesWhatWouldLeaveDataOnNoServer() {
+        start(Duration.ZERO);
+        give(Kind.PAUSE, "", "", "");
+        List<String> fewer = List.of("b", "c");
+        Catalog withoutA =
+                Given.catalog(
+                        1, fewer.stream().map(Given::server).toList(), Given.spec(fewer, "x", "y"));
+
+        assertThatThrownBy(() -> give(Kind.DRAIN, "a", "", "")).hasMessageContaining("is paused");
+        assertThatThrownBy(() -> change(draft -> draft.configure(withoutA)))
+                .hasMessageStartingWith("flip is paused, so no server would take ip/x");
+    }
+
+    @Test
+    void anOrderFollowsItsGroupToAnotherName() {
+        start(Duration.ZERO);
+        give(Kind.BAN, "a", "ip", "x");
+        file =
+                Given.catalog(
+                        1,
+                        IDS.stream().map(Given::server).toList(),
+                        Given.spec(
+                                SystemSpec.Kind.SHARD, IDS, List.of(Given.group("w", "w", "x"))));
+
+        change(draft -> draft.configure(file));
+
+        assertTable("w c", "x c");
+    }
+}

@@ -1,0 +1,277 @@
+package flip.systems.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import flip.systems.catalog.Document;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.Order.Kind;
+import flip.systems.placement.RandomCluster.Entry;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The table "What moves when" of docs/changes.md, each row for a thousand random clusters. */
+class WhatMovesWhenTest {
+    private static final int SEEDS = 1_000;
+
+    private static void forAll(boolean mixed, Consumer<RandomCluster> property) {
+        for (long seed = 0; seed < SEEDS; seed++) {
+            try {
+                property.accept(new RandomCluster(seed, mixed && seed % 4 != 0));
+            } catch (AssertionError broken) {
+                throw new AssertionError("seed " + seed + ": " + broken.getMessage(), broken);
+            }
+        }
+    }
+
+    private static Order order(Kind kind, String server) {
+        return new Order(kind, server, "", "", new Order.Note("a test", 1, 0, ""));
+    }
+
+    private static Set<String> moved(Map<String, String> before, RandomCluster cluster) {
+        return Maps.difference(before, cluster.owners()).entriesDiffering().keySet();
+    }
+
+    private static Set<String> on(String server, Map<String, String> owners) {
+        return Maps.filterValues(owners, server::equals).keySet();
+    }
+
+    /** Checks that the server would not be better off with one datum of the taker. */
+    private static void assertLeast(
+            RandomCluster cluster, Map<String, String> owners, String taker) {
+        int has = Collections.frequency(owners.values(), taker);
+        for (String other : cluster.servers.keySet()) {
+            if (!cluster.down.contains(other)) {
+                assertThat(has * cluster.weight(other))
+                        .as("%s against %s in %s, %s", taker, other, owners, cluster.servers)
+                        .isLessThanOrEqualTo(
+                                (Collections.frequency(owners.values(), other) + 1)
+                                        * cluster.weight(taker));
+            }
+        }
+    }
+
+    private static void assertDealtToTheLeast(RandomCluster cluster, Map<String, String> before) {
+        Map<String, String> now = cluster.owners();
+        now.keySet().stream()
+                .filter(it -> !Objects.equals(before.get(it), now.get(it)))
+                .map(now::get)
+                .distinct()
+                .forEach(taker -> assertLeast(cluster, now, taker));
+    }
+
+    private static void evenOut(RandomCluster cluster) {
+        cluster.change(draft -> draft.give(order(Kind.FAILBACK, "")));
+    }
+
+    @Test
+    void serversGoDownAndComeBack() {
+        forAll(
+                true,
+                cluster -> {
+                    Map<String, String> first = cluster.owners();
+                    while (cluster.down.size() < cluster.servers.size() - 2) {
+                        Map<String, String> before = cluster.owners();
+                        String server = cluster.anyServer();
+                        cluster.down.add(server);
+                        assertThat(moved(before, cluster)).isEqualTo(on(server, before));
+                    }
+                    for (String server : List.copyOf(cluster.down)) {
+                        Map<String, String> before = cluster.owners();
+                        cluster.down.remove(server);
+                        assertThat(moved(before, cluster))
+                                .isEqualTo(on(server, cluster.owners()))
+                                .containsAll(on(server, first));
+                    }
+                    assertThat(cluster.owners()).isEqualTo(first);
+                });
+    }
+
+    @Test
+    void theDataOfALostServerGoToThoseWithTheLeast() {
+        forAll(
+                false,
+                cluster -> {
+                    Map<String, String> before = cluster.owners();
+                    cluster.down.add(cluster.anyServer());
+                    assertDealtToTheLeast(cluster, before);
+                });
+    }
+
+    @Test
+    void aDatumIsAddedOrRemovedAlsoWhileAServerIsDown() {
+        forAll(
+                true,
+                cluster -> {
+                    cluster.down.addAll(
+                            cluster.any(List.of(Set.of(), Set.of(cluster.anyServer()))));
+                    Map<String, String> before = cluster.owners();
+                    List<String> names = cluster.any(List.copyOf(cluster.data.values()));
+
+                    names.add("a new one");
+                    cluster.apply();
+                    assertThat(moved(before, cluster)).isEmpty();
+
+                    names.remove(0);
+                    cluster.apply();
+                    assertThat(moved(before, cluster)).isEmpty();
+                    assertThat(cluster.owners()).hasSameSizeAs(before);
+                });
+    }
+
+    @Test
+    void aNewDatumGoesToAServerWithTheLeast() {
+        forAll(
+                false,
+                cluster -> {
+                    Map<String, String> before = cluster.owners();
+                    cluster.any(List.copyOf(cluster.data.values())).add("a new one");
+                    cluster.apply();
+                    assertDealtToTheLeast(cluster, before);
+                });
+    }
+
+    @Test
+    void dataMoveOnlyToANewServer() {
+        forAll(
+                true,
+                cluster -> {
+                    Map<String, String> before = cluster.owners();
+                    cluster.servers.put("new", new Entry(cluster.random.nextInt(1, 4), 9));
+                    cluster.apply();
+                    assertThat(moved(before, cluster)).isEqualTo(on("new", cluster.owners()));
+                });
+    }
+
+    @Test
+    void aNewServerGetsItsFairShare() {
+        forAll(
+                false,
+                cluster -> {
+                    evenOut(cluster);
+                    cluster.servers.put("new", new Entry(cluster.random.nextInt(1, 4), 9));
+                    cluster.apply();
+                    assertEven(cluster);
+                });
+    }
+
+    private static void assertEven(RandomCluster cluster) {
+        Map<String, String> owners = cluster.owners();
+        cluster.servers.keySet().forEach(server -> assertLeast(cluster, owners, server));
+    }
+
+    @Test
+    void aServerIsDrainedAndThenRemoved() {
+        forAll(
+                true,
+                cluster -> {
+                    Map<String, String> first = cluster.owners();
+                    String server = cluster.anyServer();
+
+                    cluster.change(draft -> draft.give(order(Kind.DRAIN, server)));
+                    assertThat(moved(first, cluster)).isEqualTo(on(server, first));
+
+                    Map<String, String> drained = cluster.owners();
+                    cluster.servers.remove(server);
+                    cluster.apply();
+                    assertThat(cluster.owners()).isEqualTo(drained);
+                    assertThat(cluster.document().revision().orders()).isEmpty();
+                });
+    }
+
+    @Test
+    void theDataOfARemovedServerGoToThoseWithTheLeast() {
+        forAll(
+                false,
+                cluster -> {
+                    Map<String, String> before = cluster.owners();
+                    String server = cluster.anyServer();
+                    cluster.servers.remove(server);
+                    cluster.apply();
+                    assertThat(moved(before, cluster)).isEqualTo(on(server, before));
+                    assertDealtToTheLeast(cluster, before);
+                });
+    }
+
+    @Test
+    void aPreferenceMovesItsDatumAlone() {
+        forAll(
+                false,
+                cluster -> {
+                    Map<String, String> expected = cluster.owners();
+                    String datum = cluster.any(List.copyOf(expected.keySet()));
+                    cluster.preferred.put(datum, cluster.anyServer());
+                    expected.putAll(cluster.preferred);
+                    cluster.apply();
+                    assertThat(cluster.owners()).isEqualTo(expected);
+                });
+    }
+
+    @Test
+    void aWeightMovesDataOnlyToItsServerOrOnlyFromIt() {
+        forAll(
+                false,
+                cluster -> {
+                    evenOut(cluster);
+                    String server = cluster.anyServer();
+                    Entry was = Objects.requireNonNull(cluster.servers.get(server));
+                    Map<String, String> light = cluster.owners();
+
+                    cluster.servers.put(server, new Entry(was.weight() + 2, was.priority()));
+                    cluster.apply();
+                    Map<String, String> heavy = cluster.owners();
+                    assertThat(on(server, heavy)).containsAll(moved(light, cluster));
+                    assertEven(cluster);
+
+                    cluster.servers.put(server, was);
+                    cluster.apply();
+                    assertThat(on(server, heavy)).containsAll(moved(heavy, cluster));
+                    assertEven(cluster);
+                });
+    }
+
+    @Test
+    void aBetterPriorityMovesDataOnlyToItsServer() {
+        forAll(
+                true,
+                cluster -> {
+                    Map<String, String> before = cluster.owners();
+                    String server = cluster.anyServer();
+                    cluster.servers.put(server, new Entry(cluster.weight(server), 0));
+                    cluster.apply();
+                    assertThat(on(server, cluster.owners())).containsAll(moved(before, cluster));
+                });
+    }
+
+    @Test
+    void aFailbackEvensOutAllSystemsOnce() {
+        forAll(
+                false,
+                cluster -> {
+                    evenOut(cluster);
+                    assertEven(cluster);
+                    Map<String, String> even = cluster.owners();
+                    evenOut(cluster);
+                    assertThat(cluster.owners()).isEqualTo(even);
+                });
+    }
+
+    @Test
+    void everyServerReadsTheSameDocument() {
+        forAll(
+                true,
+                cluster -> {
+                    cluster.change(draft -> draft.give(order(Kind.DRAIN, cluster.anyServer())));
+                    assertThat(
+                                    Document.read(
+                                            cluster.document().configuration().text(),
+                                            part -> cluster.file()))
+                            .isEqualTo(cluster.document());
+                });
+    }
+}
