@@ -37,6 +37,8 @@ final class Scene implements AfterEachCallback {
 
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(5);
 
+    private static final int MANY = 10;
+
     private Optional<Laboratory> lab = Optional.empty();
     private Optional<Agents> agents = Optional.empty();
     private Optional<ClusterFile> file = Optional.empty();
@@ -54,7 +56,9 @@ final class Scene implements AfterEachCallback {
     /** Hosts of these names, with a file for them; no agent runs yet. */
     ClusterFile cluster(
             List<String> servers, List<String> moving, Function<Hosts, ClusterFile> write) {
-        Laboratory opened = Laboratory.open(servers, moving, QUESTION_PERIOD);
+        // Many addresses are asked less often, so that the client's socket has room.
+        Duration period = QUESTION_PERIOD.multipliedBy(moving.size() < MANY ? 1 : MANY);
+        Laboratory opened = Laboratory.open(servers, moving, period);
         lab = Optional.of(opened);
         addresses = new TreeSet<>(moving);
         ClusterFile written = write.apply(opened.hosts());
@@ -184,10 +188,22 @@ final class Scene implements AfterEachCallback {
 
     /** Runs a command against the agent of a host, and returns what it prints. */
     String ask(String host, String... words) {
+        return Command.run(command(host, words));
+    }
+
+    /** Runs a command that must be refused, and returns what it prints. */
+    String refused(String host, String... words) {
+        Command.Result result = Command.attempt("", PATIENCE, command(host, words));
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
+        return result.output();
+    }
+
+    /** Words of a command for the agent of a host. */
+    String[] command(String host, String... words) {
         List<String> all = new ArrayList<>(List.of(Repository.launcher().toString()));
         all.addAll(List.of(words));
         all.addAll(List.of("-s", agents().socket(host).toString()));
-        return Command.run(all.toArray(String[]::new));
+        return all.toArray(String[]::new);
     }
 
     /** Waits until the status on a host has a problem with these words. */

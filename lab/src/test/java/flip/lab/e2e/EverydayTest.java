@@ -1,0 +1,118 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.Scene.FIRST;
+import static flip.lab.e2e.Scene.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The everyday commands of docs/changes.md, on real addresses. */
+@NeedsNamespaces
+class EverydayTest {
+    private static final String THIRD = "192.168.0.3";
+
+    @RegisterExtension private final Scene scene = new Scene();
+    private ClusterFile file = ClusterFile.bare(Timings.DOCUMENTED);
+
+    @BeforeEach
+    void start() {
+        List<String> hosts = List.of("flip", "flip1", "flip2");
+        file =
+                scene.cluster(
+                        hosts,
+                        List.of(FIRST, SECOND, THIRD),
+                        all -> ClusterFile.documented(all, Timings.DOCUMENTED).policy("stop"));
+        scene.agents().startAll();
+        awaitOwners("flip1", "flip", "");
+        hosts.forEach(host -> scene.awaitStatus(host, status -> status.problems().isEmpty()));
+    }
+
+    private void awaitOwners(String first, String second, String third) {
+        scene.awaitTable(Map.of(FIRST, first, SECOND, second, THIRD, third));
+    }
+
+    private String flip(String line) {
+        String answer = scene.ask("flip2", line.split(" "));
+        System.out.print("$ flip " + line + "\n" + answer);
+        return answer;
+    }
+
+    @Test
+    void ordersAreKeptUndoneAndExplained() {
+        long begun = System.nanoTime();
+
+        assertThat(flip("drain flip1 --reason kernel"))
+                .contains("flip undrain flip1")
+                .hasLineCount(1);
+        awaitOwners("flip", "flip", "");
+        assertThat(flip("explain ip " + FIRST)).contains("drained", "kernel");
+        assertThat(scene.refused("flip", "drain", "flip")).contains("no other server is ready");
+        assertThat(scene.refused("flip", "move", "ip", FIRST, "flip1")).contains("it is drained");
+        assertThat(scene.refused("flip", "drain", "web9")).contains("there is no server web9");
+        flip("undrain flip1");
+        awaitOwners("flip1", "flip", "");
+
+        assertThat(flip("move ip " + SECOND + " flip1 --dry-run")).contains("would move to flip1");
+        flip("ban flip1 ip --for 2s");
+        scene.lab().timeline().await(it -> it.holders(FIRST).contains("flip"), Scene.PATIENCE);
+        awaitOwners("flip1", "flip", "");
+
+        flip("pause");
+        assertThat(flip("move ip " + SECOND + " flip1")).contains("after `flip resume`");
+        scene.awaitProblem("flip", "paused");
+        scene.assertNothingMovesFor(Duration.ofSeconds(1));
+        flip("resume");
+        awaitOwners("flip1", "flip1", "");
+
+        List<String> hosts = file.serverIds();
+        hosts.forEach(scene::crash);
+        hosts.forEach(scene::bootAndStart);
+        awaitOwners("flip1", "flip1", "");
+        scene.awaitStatus("flip2", status -> status.problems().isEmpty());
+        flip("failback ip " + SECOND);
+        awaitOwners("flip1", "flip", "");
+        scene.assertNeverOnTwoSince(begun);
+
+        scene.crash("flip");
+        scene.crash("flip1");
+        scene.awaitStatus("flip2", status -> !status.leased());
+        assertThat(scene.refused("flip2", "pause")).contains("no quorum: 1 of 3 voters reached");
+    }
+
+    @Test
+    void aStaleFileTakesNoAddressAway() throws IOException {
+        long begun = System.nanoTime();
+        assertThat(
+                        JsonParser.parseString(flip("data add ip " + THIRD + " --json"))
+                                .getAsJsonObject()
+                                .get("undo")
+                                .getAsString())
+                .isEqualTo("flip data remove ip " + THIRD);
+        awaitOwners("flip1", "flip", "flip1");
+
+        ClusterFile stale = file.copy();
+        stale.json().addProperty("version", 9);
+        scene.agents().reload("flip", stale);
+        scene.awaitProblem("flip", "is stale, and is refused");
+        assertThat(scene.lab().timeline().since(begun)).hasSize(1);
+
+        scene.ask("flip", "config", "--save");
+        scene.awaitStatus("flip", status -> status.problems().isEmpty());
+        Path saved = scene.agents().folder().resolve("flip.json");
+        assertThat(Files.readString(saved)).contains(THIRD, "the key of the laboratory");
+
+        String old = scene.agents().folder().resolve("flip1.json").toString();
+        assertThat(flip("apply " + old + " --dry-run")).contains(THIRD);
+        flip("apply " + old + " --yes");
+        awaitOwners("flip1", "flip", "");
+    }
+}
