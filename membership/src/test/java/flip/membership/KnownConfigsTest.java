@@ -1,6 +1,7 @@
 package flip.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.ClusterConfig;
@@ -97,5 +98,22 @@ class KnownConfigsTest {
         assertThat(knownConfigs.isRefused(new ConfigVersion(6, 99))).isTrue();
         assertThat(knownConfigs.isRefused(new ConfigVersion(6, 92))).isTrue();
         assertThat(knownConfigs.isRefused(new ConfigVersion(6, 91))).isFalse();
+    }
+
+    @Test
+    void aDocumentThatFitsNoFrameIsRefused() {
+        String text = "€".repeat(ClusterConfig.LONGEST / 3 + 1);
+
+        assertThatThrownBy(
+                        () ->
+                                new ClusterConfig(
+                                        6,
+                                        1,
+                                        2,
+                                        FIRST.roster(),
+                                        FIRST.timing(),
+                                        text,
+                                        FIRST.configVersion()))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 }

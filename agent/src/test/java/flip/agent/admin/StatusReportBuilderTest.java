@@ -209,8 +209,7 @@ class StatusReportBuilderTest {
                 .containsExactly(
                         "flip1 does not have all of its data yet",
                         "flip1 reaches another server only through a third: a link is cut",
-                        "flip1 has a configuration file that is not in force: raise its `version`,"
-                                + " and reload",
+                        "flip1 has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it",
                         "flip1 cannot write to its disk: its vote is missing");
     }
 

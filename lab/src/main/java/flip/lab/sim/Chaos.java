@@ -394,9 +394,8 @@ final class Chaos {
         }
     }
 
-    /** Whether voters are lost that no recovery has replaced yet. */
-    boolean isQuorumLost() {
-        return operator.isBusy();
+    Operator operator() {
+        return operator;
     }
 
     Orders orders() {

@@ -199,7 +199,7 @@ final class Cluster implements Truth, Surroundings {
 
     @Override
     public Core process(SimHost host, CatalogReader reading, Moment now, RandomGenerator random) {
-        desk.followFile(host);
+        desk.started(host);
         return maker.make(
                 host.id(),
                 reading.read(reader.first(host.file()).configuration().text()),

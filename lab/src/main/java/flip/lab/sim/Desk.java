@@ -6,8 +6,10 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.Catalog;
 import flip.systems.placement.Draft;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
@@ -22,6 +24,8 @@ final class Desk {
 
     /** Servers whose file may be newer than the document in force. */
     private final Set<ServerId> following = new TreeSet<>();
+
+    private final Map<ServerId, String> startedWith = new TreeMap<>();
 
     Desk(Simulation simulation, LayoutText reader, Checks checks) {
         this.simulation = simulation;
@@ -82,8 +86,23 @@ final class Desk {
         }
     }
 
+    /** A process begins on that host. */
+    void started(SimHost host) {
+        startedWith.put(host.id(), host.file());
+        followFile(host);
+    }
+
+    /** Restarts a process that is in no cluster, if it began with another file. */
+    void restartIfWaiting(SimHost host) {
+        if (host.status().filter(it -> !it.view().isFormed()).isPresent()
+                && !host.file().equals(startedWith.get(host.id()))) {
+            host.crash();
+            host.start();
+        }
+    }
+
     /** Proposes the file of that host, until it or a newer one is in force. */
-    void followFile(SimHost host) {
+    private void followFile(SimHost host) {
         if (following.add(host.id())) {
             simulation.after(PERIOD_NANOS, () -> look(host));
         }
@@ -102,7 +121,7 @@ final class Desk {
         }
     }
 
-    boolean hasNewerFile(SimHost host) {
+    private boolean hasNewerFile(SimHost host) {
         long own = reader.read(host.file()).configuration().version();
         return inForce(host).filter(it -> it.configuration().file().version() < own).isPresent();
     }

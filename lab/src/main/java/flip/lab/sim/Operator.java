@@ -5,7 +5,6 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Event;
-import flip.systems.NodeStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -147,16 +146,7 @@ final class Operator {
      */
     private void give(SimHost host, String file) {
         cluster.desk().reload(host, file);
-        boolean waits =
-                host.status()
-                        .filter(status -> !status.view().isFormed())
-                        .flatMap(NodeStatus::waitingFor)
-                        .filter(reason -> reason.contains("has another configuration"))
-                        .isPresent();
-        if (waits) {
-            host.crash();
-            host.start();
-        }
+        cluster.desk().restartIfWaiting(host);
     }
 
     private void comeBack(ServerId one, boolean disk) {
@@ -179,6 +169,16 @@ final class Operator {
                         .voters()
                         .equals(now.voters())) {
             host.file(LayoutText.write(now));
+        }
+    }
+
+    /** Does that for each server that has not come in yet. It may have been added again. */
+    void renewFiles() {
+        for (SimHost host : cluster.hosts()) {
+            if (clusterId(host.id()) == 0) {
+                renewFile(host);
+                cluster.desk().restartIfWaiting(host);
+            }
         }
     }
 }

@@ -109,16 +109,17 @@ final class Trial {
         Duration bound = bound(0);
         Duration look = cluster.longestBinding().dividedBy(4);
         Duration waited = Duration.ZERO;
-        while (chaos.isQuorumLost() && waited.compareTo(bound) < 0) {
+        while (chaos.operator().isBusy() && waited.compareTo(bound) < 0) {
             cluster.run(look);
             waited = waited.plus(look);
         }
-        if (chaos.isQuorumLost()) {
+        if (chaos.operator().isBusy()) {
             throw new Violation(
                     "I6",
                     "no cluster is formed without the lost within " + bound.toMillis() + " ms");
         }
         if (happened(Fault.ORDERS)) {
+            chaos.operator().renewFiles();
             resume();
         }
         if (happened(Fault.LOST_QUORUM) || happened(Fault.ORDERS)) {

@@ -1,5 +1,7 @@
 package flip.membership.protocol;
 
+import com.google.common.base.Utf8;
+
 /**
  * Agreed document, as far as the membership reads it. It has the part of the file that is the same
  * on every server.
@@ -9,7 +11,7 @@ package flip.membership.protocol;
  * @param quorum Q: number of voters that must agree to a change, at least a majority
  * @param roster all servers
  * @param timing all durations of the protocol
- * @param text at most {@link #LONGEST} characters, as it is sent to others
+ * @param text at most {@link #LONGEST} bytes, as it is sent to others
  * @param file version and digest of the file's part alone
  */
 public record ClusterConfig(
@@ -20,7 +22,7 @@ public record ClusterConfig(
         Timing timing,
         String text,
         ConfigVersion file) {
-    /** Longest text, in characters. In ASCII it fits one TCP frame. */
+    /** Longest document, in bytes of UTF-8. It fits one TCP frame. */
     public static final int LONGEST = 1_000_000;
 
     /** Longest part of a file, in characters. The rest is for homes and orders. */
@@ -42,12 +44,13 @@ public record ClusterConfig(
                             .formatted(majority, voters, quorum));
         }
         int longest = file.equals(new ConfigVersion(version, digest)) ? LONGEST_FILE : LONGEST;
-        if (text.length() > longest) {
+        int length = longest == LONGEST ? Utf8.encodedLength(text) : text.length();
+        if (length > longest) {
             throw new IllegalArgumentException(
                     "the cluster's configuration has at most "
                             + longest
                             + " characters, not "
-                            + text.length());
+                            + length);
         }
     }
 

@@ -203,7 +203,7 @@ class WireTest {
                         exclusions.build());
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
         for (int part = 0; part < PossibleHoldings.MOST_PARTS; part++) {
-            String text = part + "€".repeat(ClusterConfig.LONGEST - 1);
+            String text = part + "€".repeat(ClusterConfig.LONGEST_FILE - 1);
             parts.add(new PossibleHoldings.Part(text, ImmutableSortedMap.of()));
         }
         PersistentState persistentState =
@@ -215,8 +215,8 @@ class WireTest {
                         Samples.ROUND.ballot(),
                         Samples.ROUND.ballot(),
                         View.NONE,
-                        "€".repeat(ClusterConfig.LONGEST),
-                        "€".repeat(ClusterConfig.LONGEST),
+                        "€".repeat(ClusterConfig.LONGEST_FILE),
+                        "€".repeat(ClusterConfig.LONGEST_FILE),
                         new PossibleHoldings(false, parts.build()),
                         RecoveryOrder.NONE);
 
