@@ -118,7 +118,11 @@ public final class Upkeep implements AutoCloseable {
         next.cancel(false);
         Optional<Duration> pause = Optional.of(SOON);
         try {
-            pause = cluster.agreed().flatMap(this::look);
+            Optional<Agreed> agreed = cluster.agreed();
+            if (agreed.isEmpty()) {
+                postpone();
+            }
+            pause = agreed.flatMap(this::look);
         } catch (IllegalStateException e) {
             log.debug("the node is asked again: {}", e.getMessage());
         } catch (RuntimeException e) {
@@ -127,6 +131,23 @@ public final class Upkeep implements AutoCloseable {
         }
         pause.ifPresent(
                 it -> next = executor.schedule(() -> look(), it.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** Answers a reload while this server is in no cluster. The file then waits, as at a start. */
+    private void postpone() {
+        Read read = waiting.get();
+        if (read == null
+                || read.mayWait()
+                || !waiting.compareAndSet(read, new Read(read.file(), true))) {
+            return;
+        }
+        if (read.file().configuration().equals(host.settings().catalog().configuration())) {
+            log.info("{} has no change of the cluster's configuration", ownFile.path());
+        } else {
+            log.warn(
+                    "{} waits until this server is in a cluster. To form one with it, restart the agent",
+                    ownFile.path());
+        }
     }
 
     /** Does what is due. Returns the pause until the next look; empty if nothing is left. */
