@@ -33,9 +33,9 @@ class DistributionTest {
     private static final Map<String, String> WITHOUT_CHARLIE =
             table("alpha", "echo", "alpha", "bravo", "delta", "bravo", "echo");
 
-    /** Without charlie and bravo, their addresses go to alpha, delta, echo. */
+    /** Without bravo, too, only its addresses move. No server has two more than another. */
     private static final Map<String, String> WITHOUT_CHARLIE_AND_BRAVO =
-            table("alpha", "echo", "alpha", "delta", "delta", "echo", "echo");
+            table("alpha", "echo", "alpha", "alpha", "delta", "delta", "echo");
 
     @RegisterExtension private final Scene scene = new Scene();
 
