@@ -38,8 +38,8 @@ final class DueChanges {
     }
 
     /**
-     * Returns whether this voter withholds grants from a server that is up, because it accepted a
-     * view that was not chosen, or was asked to (R8). A stuck candidate binds it, too.
+     * Returns whether only a new view frees this voter. An unchosen view makes it withhold grants
+     * (R8), and a stuck candidate blocks other changes (R21).
      */
     boolean isBound(Moment now) {
         return self.knownConfigs().isCandidateStuck(now)
