@@ -149,7 +149,7 @@ final class Chaos {
             case PAUSE -> pause(host);
             case SUSPEND -> suspend(host);
             case DISK_STALL -> host.disk().stall(spans(0, random.nextInt(4) == 0 ? 12 : 3));
-            case LOST_QUORUM -> operator.loseQuorum(orders.areVotersChanging());
+            case LOST_QUORUM -> operator.loseQuorum();
             case ORDERS -> orders.giveTwo(!operator.isBusy());
             case RECONFIGURE -> reconfigure(host);
             case DRIFT -> host.clock().drift(simulation.nowNanos(), Clock.anyRate(random));

@@ -1,14 +1,17 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Event;
+import flip.systems.NodeStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
@@ -41,40 +44,54 @@ final class Operator {
     }
 
     /** Turns off so many voters that no quorum is left, if an operator can mend that. */
-    void loseQuorum(boolean areVotersChanging) {
+    void loseQuorum() {
         Optional<View> highest = cluster.checks().chosenViews().highest();
-        if (isBusy() || areVotersChanging || highest.isEmpty() || highest.get().quorum() < 2) {
+        if (isBusy() || highest.isEmpty() || highest.get().quorum() < 2) {
             return;
         }
         View view = highest.get();
         List<ServerId> remembering = new ArrayList<>();
-        for (ServerId voter : view.voters()) {
+        // While the voters change, the cluster may go on with those that stay.
+        Set<ServerId> staying = Sets.intersection(view.voters(), cluster.layout().voters());
+        for (ServerId voter : staying) {
             if (clusterId(voter) == view.clusterId()) {
                 remembering.add(voter);
             }
         }
-        if (remembering.stream().anyMatch(this::knowsRemovedVoter)) {
-            return; // Its recovery would need that one, too.
-        }
         shuffle(remembering);
-        int most = Math.min(remembering.size(), view.quorum() - 1);
+        int quorum =
+                view.voters().equals(cluster.layout().voters())
+                        ? view.quorum()
+                        : staying.size() / 2 + 1;
+        int most = Math.min(remembering.size(), quorum - 1);
         if (most == 0) {
             return;
         }
         former = highest;
         kept.clear();
         kept.addAll(remembering.subList(0, 1 + random.nextInt(most)));
-        cluster.layout().servers().stream()
-                .filter(server -> server.voter() && !kept.contains(server.id()))
-                .forEach(server -> lost.add(server.id()));
+        lost.addAll(view.voters());
+        kept.forEach(server -> lost.addAll(votersKnownTo(server)));
+        lost.removeAll(kept);
         returning = 0;
         lost.forEach(cluster::turnOff);
         look();
     }
 
-    private boolean knowsRemovedVoter(ServerId server) {
-        View known = cluster.host(server).disk().persistentState().orElseThrow().knownView();
-        return !cluster.layout().voters().containsAll(known.voters());
+    /** Voters of the newest file, and of the view of that server. A recovery names all of them. */
+    private Set<ServerId> votersKnownTo(ServerId server) {
+        Optional<View> known =
+                cluster.host(server)
+                        .status()
+                        .map(NodeStatus::view)
+                        .or(
+                                () ->
+                                        cluster.host(server)
+                                                .disk()
+                                                .persistentState()
+                                                .map(PersistentState::knownView));
+        return Sets.union(
+                cluster.layout().voters(), known.map(View::voters).orElse(ImmutableSortedSet.of()));
     }
 
     private void shuffle(List<ServerId> servers) {
@@ -136,7 +153,8 @@ final class Operator {
         int times = random.nextInt(4) == 0 ? 2 : 1;
         for (int time = 0; time < times; time++) {
             SimHost host = cluster.host(kept.get(random.nextInt(kept.size())));
-            host.deliver(new Event.Recover(ImmutableSortedSet.copyOf(lost)));
+            Set<ServerId> named = Sets.intersection(lost, votersKnownTo(host.id()));
+            host.deliver(new Event.Recover(ImmutableSortedSet.copyOf(named)));
         }
     }
 
