@@ -80,6 +80,12 @@ final class Operator {
 
     /** Voters of the newest file, and of the view of that server. A recovery names all of them. */
     private Set<ServerId> votersKnownTo(ServerId server) {
+        ImmutableSortedSet<ServerId> said =
+                cluster.host(server)
+                        .disk()
+                        .persistentState()
+                        .map(it -> it.recovery().lost())
+                        .orElse(ImmutableSortedSet.of());
         Optional<View> known =
                 cluster.host(server)
                         .status()
@@ -90,8 +96,10 @@ final class Operator {
                                                 .disk()
                                                 .persistentState()
                                                 .map(PersistentState::knownView));
+        // A server that follows the order has no view. Another order would abandon the first.
         return Sets.union(
-                cluster.layout().voters(), known.map(View::voters).orElse(ImmutableSortedSet.of()));
+                cluster.layout().voters(),
+                known.filter(View::isFormed).map(View::voters).orElse(said));
     }
 
     private void shuffle(List<ServerId> servers) {
