@@ -1,6 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -26,6 +27,9 @@ final class RandomCluster {
     final SplittableRandom random;
     final TreeMap<String, Entry> servers = new TreeMap<>();
     final Set<String> down = new TreeSet<>();
+
+    /** Entries of the view: failed scripts, and waits for a failback. */
+    final Set<Exclusion> exclusions = new TreeSet<>();
 
     /** Names of the data, by system. No name is in two systems. */
     final TreeMap<String, List<String>> data = new TreeMap<>();
@@ -118,14 +122,16 @@ final class RandomCluster {
         return document;
     }
 
-    private View view() {
-        return Given.view(
-                1,
-                document,
-                document.configuration().roster().ids().stream()
-                        .map(ServerId::value)
-                        .filter(it -> !down.contains(it))
-                        .toArray(String[]::new));
+    View view() {
+        View plain =
+                Given.view(
+                        1,
+                        document,
+                        document.configuration().roster().ids().stream()
+                                .map(ServerId::value)
+                                .filter(it -> !down.contains(it))
+                                .toArray(String[]::new));
+        return Given.excluding(plain, exclusions.toArray(Exclusion[]::new));
     }
 
     /** Puts the edited file in force. */

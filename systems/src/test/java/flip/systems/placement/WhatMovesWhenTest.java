@@ -3,6 +3,10 @@ package flip.systems.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Order.Kind;
@@ -44,7 +48,12 @@ class WhatMovesWhenTest {
     /** Checks that the server would not be better off with one datum of the taker. */
     private static void assertLeast(
             RandomCluster cluster, Map<String, String> owners, String taker) {
-        int has = Collections.frequency(owners.values(), taker);
+        assertLeast(cluster, owners, taker, 0);
+    }
+
+    private static void assertLeast(
+            RandomCluster cluster, Map<String, String> owners, String taker, int tooMany) {
+        int has = Collections.frequency(owners.values(), taker) - tooMany;
         for (String other : cluster.servers.keySet()) {
             if (!cluster.down.contains(other)) {
                 assertThat(has * cluster.weight(other))
@@ -100,6 +109,72 @@ class WhatMovesWhenTest {
                     Map<String, String> before = cluster.owners();
                     cluster.down.add(cluster.anyServer());
                     assertDealtToTheLeast(cluster, before);
+                });
+    }
+
+    @Test
+    void twoLostServersLeaveNoServerMoreThanTwoDataTooMany() {
+        forAll(
+                false,
+                cluster -> {
+                    evenOut(cluster);
+                    cluster.down.add(cluster.anyServer());
+                    cluster.down.add(cluster.anyServer());
+                    Map<String, String> owners = cluster.owners();
+                    Set.copyOf(owners.values()).forEach(it -> assertLeast(cluster, owners, it, 2));
+                });
+    }
+
+    /** Lets a server come back that waits for its failback, as {@code LocalFitness} says it. */
+    private static void comeBackWaiting(RandomCluster cluster, String server) {
+        cluster.down.remove(server);
+        for (String system : cluster.data.keySet()) {
+            cluster.exclusions.add(new Exclusion(new ServerId(server), system, Exclusion.ALL));
+            cluster.exclusions.add(
+                    new Remark(new ServerId(server), system, Fitness.WAITING.word(), "").entry());
+        }
+    }
+
+    @Test
+    void aServerThatWaitsGetsItsOwnOnlyWithTheFailback() {
+        forAll(
+                true,
+                cluster -> {
+                    Map<String, String> first = cluster.owners();
+                    String server = cluster.anyServer();
+                    cluster.down.add(server);
+                    Map<String, String> without = cluster.owners();
+
+                    comeBackWaiting(cluster, server);
+                    assertThat(cluster.owners()).isEqualTo(without);
+
+                    String holder = cluster.anyServer();
+                    cluster.down.add(holder);
+                    assertThat(moved(without, cluster)).isEqualTo(on(holder, without));
+
+                    cluster.down.clear();
+                    cluster.exclusions.clear();
+                    assertThat(cluster.owners()).isEqualTo(first);
+                });
+    }
+
+    @Test
+    void aFailingAliveMovesItsDatumAloneAndOnce() {
+        forAll(
+                true,
+                cluster -> {
+                    Map<String, String> before = cluster.owners();
+                    String system = cluster.any(List.copyOf(cluster.data.keySet()));
+                    String datum = cluster.any(Objects.requireNonNull(cluster.data.get(system)));
+                    ServerId failed = new ServerId(Objects.requireNonNull(before.get(datum)));
+
+                    cluster.exclusions.add(new Exclusion(failed, system, datum));
+                    assertThat(moved(before, cluster)).containsExactly(datum);
+
+                    Map<String, String> after = cluster.owners();
+                    cluster.any(List.copyOf(cluster.data.values())).add("a new one");
+                    cluster.apply();
+                    assertThat(moved(after, cluster)).isEmpty();
                 });
     }
 
