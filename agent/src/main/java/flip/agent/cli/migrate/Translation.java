@@ -78,6 +78,15 @@ final class Translation {
         return GSON.toJson(keys) + "\n";
     }
 
+    /** Reads a whole number. */
+    static long number(String key, String written) {
+        if (!written.matches("\\d{1,18}")) {
+            throw new IllegalArgumentException(
+                    key + " is \"" + written + "\", and must be a whole number");
+        }
+        return Long.parseLong(written);
+    }
+
     /** Reads a number of seconds, which may have a fraction. */
     static long millis(String seconds) {
         if (!seconds.matches("\\d*\\.?\\d+")) {

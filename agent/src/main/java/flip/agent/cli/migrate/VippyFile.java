@@ -70,7 +70,7 @@ final class VippyFile {
                     to.note(key, "it is too short, so the file has a new \"key\"");
                 }
             }
-            case "version" -> to.put(key, value.getAsLong());
+            case "version" -> to.put(key, Translation.number(key, value.getAsString()));
             case "mature" -> to.put(key, Translation.millis(value.getAsString()));
             case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));
             case "stale" -> {

@@ -178,7 +178,7 @@ final class VrrpSystem {
         check.put("interval", Math.max(interval, timeout));
         check.put("timeout", timeout);
         for (String key : List.of("rise", "fall")) {
-            check.put(key, Integer.valueOf(script.get(key).orElse("1")));
+            check.put(key, Translation.number(key + " of " + script, script.get(key).orElse("1")));
         }
         Optional<String> usual = script.get("weight");
         check(line, line.after("weight").or(() -> usual), check);
