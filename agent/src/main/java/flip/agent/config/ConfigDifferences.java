@@ -1,11 +1,13 @@
 package flip.agent.config;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problems;
+import flip.agent.config.json.SourcePosition;
 import flip.systems.catalog.Document;
 import java.util.List;
 import java.util.Map;
@@ -87,10 +89,8 @@ public final class ConfigDifferences {
     private static void add(String path, Json value, Map<String, String> values) {
         if (value instanceof Json.Members object) {
             for (Json.Member member : object.members()) {
-                add(
-                        path.isEmpty() ? member.key() : path + "." + member.key(),
-                        member.value(),
-                        values);
+                String key = part(member.key(), "[].\"");
+                add(path.isEmpty() ? key : path + "." + key, member.value(), values);
             }
         } else if (value instanceof Json.Items list && isSet(path)) {
             list.items().forEach(item -> addItem(path, item, values));
@@ -99,13 +99,20 @@ public final class ConfigDifferences {
         }
     }
 
+    /** Quotes a name that has one of these characters. Two values must never get one path. */
+    private static String part(String name, String special) {
+        return name.isEmpty() || CharMatcher.anyOf(special).matchesAnyOf(name)
+                ? CanonicalJson.of(new Json.Text(SourcePosition.WHOLE, name))
+                : name;
+    }
+
     private static boolean isSet(String path) {
         return !path.contains(".config.")
                 && (path.endsWith(".data") || path.endsWith(".group") || path.endsWith(".systems"));
     }
 
     private static void addItem(String path, Json item, Map<String, String> values) {
-        String here = path + "[" + name(item) + "]";
+        String here = path + "[" + part(name(item), "[]\"") + "]";
         values.put(here, "");
         if (item instanceof Json.Members object) {
             object.members().stream()

@@ -53,4 +53,10 @@ class ConfigDifferencesTest {
                                 "{\"g\":1}"))
                 .isEqualTo("a, b, c, d, e and 1 more");
     }
+
+    @Test
+    void aKeyWithADotHidesNoOtherKey() {
+        assertThat(ConfigDifferences.between("{\"a\":{\"b\":1}}", "{\"a\":{\"b\":2},\"a.b\":1}"))
+                .isEqualTo("\"a.b\", a.b");
+    }
 }
