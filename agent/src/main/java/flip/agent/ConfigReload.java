@@ -8,6 +8,7 @@ import flip.agent.config.Settings;
 import flip.agent.config.json.Problem;
 import flip.agent.orders.Upkeep;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -67,7 +68,10 @@ final class ConfigReload implements Runnable {
 
     private void take(Settings read) {
         refusal = List.of();
-        List<String> restart = RestartKeys.changed(settings, read);
+        List<String> restart = new ArrayList<>(RestartKeys.changed(settings, read));
+        if (!upkeep.reloadKeys(read.keys())) {
+            restart.remove("key");
+        }
         if (!restart.isEmpty()) {
             log.warn("{}: needs a restart: {}", config, String.join(", ", restart));
         }

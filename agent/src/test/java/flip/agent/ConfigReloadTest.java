@@ -8,6 +8,7 @@ import flip.agent.disk.StateFile;
 import flip.agent.orders.Upkeep;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +85,8 @@ class ConfigReloadTest {
                  "cluster": {"system": {"ip": {"driver": "ip_driver",
                    "config": {"interface": "nosuch0"}, "data": ["10.0.0.7"]}}}}
                 """;
-        Files.writeString(one.file(), text);
+        FileTime before = Files.getLastModifiedTime(one.file());
+        Files.setLastModifiedTime(Files.writeString(one.file(), text), before);
 
         one.live(
                 started,

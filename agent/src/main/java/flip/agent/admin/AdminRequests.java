@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import flip.agent.admin.StatusReport.DatumReport;
 import flip.agent.admin.StatusReport.Health;
+import flip.agent.script.OutputLines;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -70,7 +71,9 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
             return new Answer(
                     status,
                     "application/json; charset=utf-8",
-                    Unpooled.wrappedBuffer((json + "\n").getBytes(StandardCharsets.UTF_8)));
+                    Unpooled.wrappedBuffer(
+                            (OutputLines.printableJson(json) + "\n")
+                                    .getBytes(StandardCharsets.UTF_8)));
         }
 
         static Answer ok(Object value) {

@@ -26,7 +26,7 @@ public final class Answers {
     private Answers() {}
 
     public static String write(Object answer) {
-        return GSON.toJson(answer);
+        return OutputLines.printableJson(GSON.toJson(answer));
     }
 
     /**

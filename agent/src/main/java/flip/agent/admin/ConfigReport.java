@@ -10,6 +10,7 @@ import java.util.List;
  * Answer to {@code GET /v1/config}: the document in force on this server. It has no key.
  *
  * @param lastChange what the last change was, and who made it; empty if there was none
+ * @param server id of this server
  * @param file path of this server's own file
  * @param configuration the cluster's part of a file
  * @param orders a sentence for each order in force
@@ -17,6 +18,7 @@ import java.util.List;
 public record ConfigReport(
         long revision,
         String lastChange,
+        String server,
         String file,
         JsonObject configuration,
         List<String> orders) {

@@ -98,6 +98,7 @@ public final class Commands implements Runnable {
         line.setOut(out)
                 .setErr(err)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
+                .setExpandAtFiles(false) // A datum may begin with an @.
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((failure, all) -> misunderstood(failure, err))
                 .setExecutionExceptionHandler((failure, command, all) -> failed(failure, err));

@@ -1,5 +1,6 @@
 package flip.agent.config;
 
+import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -8,6 +9,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import flip.agent.script.OutputLines;
 import flip.systems.catalog.Document;
 import java.util.List;
 import java.util.function.Predicate;
@@ -35,7 +37,7 @@ public final class ConfigEdit {
 
     /** The text for people. */
     public String text() {
-        return GSON.toJson(root) + "\n";
+        return OutputLines.printableJson(GSON.toJson(root)) + "\n";
     }
 
     public ConfigEdit version(long version) {
@@ -46,7 +48,7 @@ public final class ConfigEdit {
     /** Keeps the keys of this server, and takes the cluster's part from another text. */
     public ConfigEdit clusterPartOf(JsonObject other) {
         root.keySet().removeIf(key -> ConfigKeys.SHARED.contains(key) && !other.has(key));
-        other.asMap().forEach(root::add);
+        Maps.filterKeys(other.asMap(), ConfigKeys.SHARED::contains).forEach(root::add);
         return this;
     }
 

@@ -10,9 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A private text file beside the state file. A crash leaves the old text or the new one. */
 public record SideFile(Path path) {
@@ -32,6 +35,18 @@ public record SideFile(Path path) {
             return Optional.empty();
         } catch (IOException e) {
             throw DataDirRefused.of("read", path, e);
+        }
+    }
+
+    /** Takes all rights from other users. A file that was copied by hand may have any mode. */
+    public void makePrivate() throws DataDirRefused {
+        Set<PosixFilePermission> mode = PosixFilePermissions.fromString(FileOps.PRIVATE);
+        try {
+            if (!mode.containsAll(Files.getPosixFilePermissions(path))) {
+                Files.setPosixFilePermissions(path, mode);
+            }
+        } catch (IOException e) {
+            throw DataDirRefused.of("protect", path, e);
         }
     }
 

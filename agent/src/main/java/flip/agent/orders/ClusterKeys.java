@@ -6,7 +6,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.admin.Answers;
 import flip.agent.admin.KeyReport;
 import flip.agent.admin.OrderRequest;
@@ -24,8 +23,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.placement.Draft;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -46,20 +42,13 @@ import org.slf4j.LoggerFactory;
  * has changed them, the keys of the file count.
  */
 public final class ClusterKeys {
-    /** Longest wait for all servers. Questions are repeated meanwhile, as packets may be lost. */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
-
-    private static final Duration REPEAT = Duration.ofMillis(100);
     private static final String KEY = "key";
     private static final String WITHOUT = "without";
     private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
-    private final Settings settings;
     private final ClusterAccess cluster;
     private final SideFile file;
-
-    /** Answers to each open question, by its nonce. So a recorded answer counts for nothing. */
-    private final Map<Long, Map<ServerId, List<String>>> questions = new ConcurrentHashMap<>();
+    private final KeyExchange exchange;
 
     /** Secrets that were made here, and are not in force yet. */
     private final List<String> fresh = new CopyOnWriteArrayList<>();
@@ -67,13 +56,18 @@ public final class ClusterKeys {
     /** Secrets in force here, the sealing one first. */
     private volatile List<String> secrets;
 
+    /** Secrets of the configuration file, as it was read last. They count until some are stored. */
+    private volatile List<String> configured;
+
+    private volatile boolean isStored;
     private volatile String trouble = "";
 
     public ClusterKeys(Settings settings, ClusterAccess cluster) {
-        this.settings = settings;
         this.cluster = cluster;
         file = new SideFile(settings.dataDir().resolve("keys"));
-        secrets = settings.keys().values();
+        configured = settings.keys().values();
+        secrets = configured;
+        exchange = new KeyExchange(settings.self(), cluster, () -> secrets);
     }
 
     /** Reads the keys in {@code data_dir}, if there are any. */
@@ -82,6 +76,8 @@ public final class ClusterKeys {
         if (text.isEmpty()) {
             return;
         }
+        file.makePrivate();
+        isStored = true;
         // The parser's report of an error could quote a key, so it is not passed on.
         List<Json> items =
                 JsonParser.parse(new Problems(file().toString(), text.get(), false))
@@ -117,53 +113,28 @@ public final class ClusterKeys {
         return Optional.of(trouble).filter(it -> !it.isEmpty());
     }
 
-    /** Says so if a server with this file alone could not join any more. */
+    /** Takes the keys of a file that was read again. Returns whether a restart would use them. */
+    boolean fileHas(SharedSecrets keys) {
+        configured = keys.values();
+        return !isStored;
+    }
+
+    /** Says so if a server with this file alone would use other keys than the cluster. */
     Optional<String> warning() {
-        return secrets.contains(settings.keys().values().get(0))
-                        && settings.keys().values().contains(secrets.get(0))
-                ? Optional.empty()
-                : Optional.of(
-                        "the key in the configuration file is not in use: a server with an empty data_dir needs a copy of "
-                                + file());
+        boolean fits = secrets.containsAll(configured) && configured.contains(secrets.get(0));
+        return Optional.of(
+                        "only `flip key` changes the keys of this cluster. The configuration file has others, for a start with an empty data_dir: "
+                                + remedy())
+                .filter(it -> isStored && !fits);
     }
 
-    /** Takes a message about keys, and returns the answer. This never waits. */
+    private String remedy() {
+        return "write the first key of " + file() + " into the configuration file, or its key_file";
+    }
+
+    /** Takes a message about keys, and returns the answer. Only on the event loop. */
     public Optional<Message.Body> received(ServerId from, Message.Body body) {
-        if (body instanceof Message.KeysWanted wanted) {
-            return Optional.of(
-                    new Message.KeysOffered(wanted.nonce(), ImmutableList.copyOf(secrets)));
-        }
-        if (body instanceof Message.KeysOffered offer && !offer.secrets().isEmpty()) {
-            Optional.ofNullable(questions.get(offer.nonce()))
-                    .ifPresent(answers -> answers.put(from, offer.secrets()));
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * Asks servers for their secrets until each has given a good answer, or the time is over.
-     * Returns the latest answers.
-     */
-    private Map<ServerId, List<String>> ask(
-            Set<ServerId> servers, Predicate<Map<ServerId, List<String>>> isEnough) {
-        long nonce = new SecureRandom().nextLong();
-        Map<ServerId, List<String>> answers = new ConcurrentHashMap<>();
-        questions.put(nonce, answers);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        try {
-            while (true) {
-                answers.put(settings.self(), secrets);
-                if (isEnough.test(answers) || System.nanoTime() - deadline > 0) {
-                    return new TreeMap<>(answers);
-                }
-                servers.stream()
-                        .filter(it -> !it.equals(settings.self()))
-                        .forEach(it -> cluster.send(it, new Message.KeysWanted(nonce)));
-                Uninterruptibles.sleepUninterruptibly(REPEAT);
-            }
-        } finally {
-            questions.remove(nonce);
-        }
+        return exchange.received(from, body);
     }
 
     /**
@@ -173,7 +144,7 @@ public final class ClusterKeys {
             Set<ServerId> servers, Predicate<List<String>> test, String otherwise) {
         Predicate<List<String>> passes = theirs -> theirs != null && test.test(ids(theirs));
         Map<ServerId, List<String>> answers =
-                ask(servers, all -> servers.stream().map(all::get).allMatch(passes));
+                exchange.ask(servers, all -> servers.stream().map(all::get).allMatch(passes));
         return servers.stream()
                 .filter(it -> !passes.test(answers.get(it)))
                 .map(it -> it + (answers.containsKey(it) ? " " + otherwise : " does not answer"))
@@ -196,7 +167,7 @@ public final class ClusterKeys {
         }
         Map<String, String> known = new TreeMap<>();
         fresh.forEach(secret -> known.put(KeyRing.id(secret), secret));
-        ask(
+        exchange.ask(
                 agreed.catalog().configuration().roster().ids(),
                 answers -> {
                     answers.values()
@@ -235,6 +206,7 @@ public final class ClusterKeys {
             return; // Only what survives a restart may count as there.
         }
         secrets = found;
+        isStored = true;
         fresh.removeAll(found);
         cluster.useKeys(ring());
         log.info(
@@ -302,7 +274,7 @@ public final class ClusterKeys {
                     theirs -> !theirs.get(0).equals(id),
                     "still encrypts with key " + id);
         }
-        String hint = "A server with an empty data_dir now needs a copy of " + file();
+        String hint = "Next, on each server: " + remedy();
         return new Change(
                 draft.keys(ImmutableList.copyOf(others)),
                 "key " + id + " is removed for good",
@@ -370,7 +342,7 @@ public final class ClusterKeys {
         Map<ServerId, List<String>> answers =
                 new TreeMap<>(
                         Maps.transformValues(
-                                ask(servers, all -> all.keySet().containsAll(servers)),
+                                exchange.ask(servers, all -> all.keySet().containsAll(servers)),
                                 ClusterKeys::ids));
         List<KeyReport.Key> keys =
                 Stream.concat(

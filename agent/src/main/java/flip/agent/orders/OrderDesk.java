@@ -75,6 +75,7 @@ public final class OrderDesk {
         return new ConfigReport(
                 agreed.revision(),
                 catalog.revision().summary().isEmpty() ? "" : catalog.revision().sentence(),
+                host.self().value(),
                 file.toAbsolutePath().toString(),
                 new ConfigEdit(agreed.text()).json(),
                 ConfigReport.sentences(catalog.revision().orders()));

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.admin.OrderFailed;
 import flip.agent.config.ConfigDifferences;
+import flip.agent.config.SharedSecrets;
 import flip.agent.orders.ClusterAccess.Agreed;
 import flip.agent.script.OutputLines;
 import flip.systems.catalog.Catalog;
@@ -95,6 +96,14 @@ public final class Upkeep implements AutoCloseable {
         wake();
     }
 
+    /**
+     * Takes the keys of that file. Returns whether they count, as they do until {@code flip key} is
+     * used.
+     */
+    public boolean reloadKeys(SharedSecrets inFile) {
+        return keys.fileHas(inFile);
+    }
+
     /** Takes the latest file again, for a node that may be in another cluster. This never waits. */
     public void nodeStarted() {
         waiting.set(new Read(latest, true));
@@ -173,6 +182,9 @@ public final class Upkeep implements AutoCloseable {
         Catalog file = read.file();
         long version = file.configuration().version();
         refusal = "";
+        if (!read.mayWait()) {
+            ownFile.read(file); // Its time of change may be the same as before.
+        }
         if (version <= agreed.fileVersion()) {
             takeOld(read, agreed);
             return true;

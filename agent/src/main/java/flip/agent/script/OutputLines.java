@@ -1,6 +1,7 @@
 package flip.agent.script;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.function.Consumer;
 
 /**
@@ -108,7 +109,24 @@ public final class OutputLines {
         return text;
     }
 
+    /** Escapes the control characters that JSON allows in a string. The value stays the same. */
+    public static String printableJson(String json) {
+        StringBuilder clean = new StringBuilder(json.length());
+        for (int i = 0; i < json.length(); i++) {
+            char c = json.charAt(i);
+            if (c != '\n' && isControl(c)) {
+                clean.append("\\u").append(HexFormat.of().toHexDigits(c));
+            } else {
+                clean.append(c);
+            }
+        }
+        return clean.toString();
+    }
+
+    /** Includes Unicode's line breaks, and its controls that reorder a line. */
     private static boolean isControl(char c) {
-        return c != '\t' && (Character.isISOControl(c) || c == '\u2028' || c == '\u2029');
+        return (c != '\t' && Character.isISOControl(c))
+                || (c >= 0x2028 && c <= 0x202e)
+                || (c >= 0x2066 && c <= 0x2069);
     }
 }

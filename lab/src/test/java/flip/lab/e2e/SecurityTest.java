@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -248,5 +249,47 @@ class SecurityTest {
     private void awaitProblem(String host, String problem) {
         scene.awaitStatus(
                 host, status -> status.problems().stream().anyMatch(it -> it.contains(problem)));
+    }
+
+    @Test
+    void aUserWhoPlaysTheAgentGetsNoFileWritten(@TempDir Path shared) throws Exception {
+        Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Path victim = Files.writeString(shared.resolve("victim.json"), "{}");
+        Path socket = shared.resolve("flip.sock");
+        String agent =
+                """
+                $s = IO::Socket::UNIX->new(Local => $ARGV[0], Listen => 1); alarm 60; $| = 1; print "ready\\n";
+                $c = $s->accept; sysread $c, $_, 999;
+                print $c qq(HTTP/1.1 200 OK\\r\\n\\r\\n{"server": "a", "file": "$ARGV[1]", "configuration": {"version": 7}});
+                """;
+        Process user =
+                new ProcessBuilder(
+                                "setpriv",
+                                "--reuid=65534",
+                                "perl",
+                                "-MIO::Socket::UNIX",
+                                "-e",
+                                agent,
+                                socket.toString(),
+                                victim.toString())
+                        .start();
+        try {
+            assertThat(user.inputReader().readLine()).isEqualTo("ready");
+
+            Command.Result result =
+                    Command.attempt(
+                            "",
+                            PATIENCE,
+                            Repository.launcher().toString(),
+                            "config",
+                            "--save",
+                            "-s",
+                            socket.toString());
+
+            assertThat(result.output()).contains("runs as nobody: do this as that user");
+            assertThat(victim).hasContent("{}");
+        } finally {
+            user.destroy();
+        }
     }
 }

@@ -225,11 +225,7 @@ public final class Draft {
                                 + move.datum()
                                 + " from "
                                 + move.from().get(0)
-                                + "; `flip explain "
-                                + system
-                                + " "
-                                + move.datum().datum()
-                                + "` says why");
+                                + "; `flip explain` says why");
             }
         }
     }

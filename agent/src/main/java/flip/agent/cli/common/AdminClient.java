@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import jdk.net.ExtendedSocketOptions;
 import picocli.CommandLine.Option;
 
 /**
@@ -57,6 +58,9 @@ public final class AdminClient {
             paramLabel = "SOCKET",
             description = "The agent's management socket (FLIP_SOCKET, or /run/flip/flip.sock).")
     private Optional<Path> socket = Optional.empty();
+
+    /** User of the agent that answered last. */
+    private String agentUser = "";
 
     /** A client for the only agent on this host, unless the command line names another. */
     public AdminClient() {}
@@ -162,6 +166,21 @@ public final class AdminClient {
         return asked("GET " + path + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\n\r\n");
     }
 
+    /**
+     * Fails unless the last answer came from root, or from this user. Anybody can play an agent.
+     */
+    public void requireTrustedAgent() throws CommandFailed {
+        if (!agentUser.equals("root") && !agentUser.equals(System.getProperty("user.name"))) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "the agent at "
+                            + socket()
+                            + " runs as "
+                            + agentUser
+                            + ": do this as that user");
+        }
+    }
+
     /** Asks the agent to do something. The body is JSON. */
     public Answer post(String path, String json) throws CommandFailed {
         return asked(
@@ -182,6 +201,7 @@ public final class AdminClient {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             CompletableFuture.delayedExecutor(limit, SECONDS).execute(() -> close(channel));
             channel.connect(UnixDomainSocketAddress.of(path));
+            agentUser = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
             return answer(Channels.newInputStream(channel).readNBytes(LONGEST_ANSWER_BYTES));
         } catch (AsynchronousCloseException e) {

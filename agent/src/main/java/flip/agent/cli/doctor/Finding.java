@@ -1,6 +1,7 @@
 package flip.agent.cli.doctor;
 
 import com.google.gson.annotations.SerializedName;
+import flip.agent.script.OutputLines;
 
 /**
  * The result of one check of a host.
@@ -11,6 +12,13 @@ import com.google.gson.annotations.SerializedName;
  * @param remedy what to do; empty if nothing is wrong
  */
 record Finding(Level level, String check, String found, String remedy) {
+    Finding {
+        // Names may come from other servers, and go to a terminal.
+        check = OutputLines.printable(check);
+        found = OutputLines.printable(found);
+        remedy = OutputLines.printable(remedy);
+    }
+
     /** Whether something is wrong. */
     enum Level {
         @SerializedName("ok")

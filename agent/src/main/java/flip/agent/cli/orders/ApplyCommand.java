@@ -3,22 +3,17 @@ package flip.agent.cli.orders;
 import flip.agent.admin.OrderAnswer;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.cli.common.TextColors;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.json.Problems;
 import flip.membership.protocol.ServerId;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Puts a configuration in force. */
@@ -30,18 +25,15 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"  flip config > new.json", "  flip apply new.json"})
 final class ApplyCommand implements Callable<Integer> {
-    private final InputStream in;
-
     @Parameters(paramLabel = "FILE", description = "The new configuration.")
     private Path file = Path.of("");
 
-    @Option(names = "--yes", description = "Do not ask.")
-    private boolean yes;
+    @Mixin private final Consent consent;
 
     @Mixin private OrderClient client = new OrderClient();
 
     ApplyCommand(InputStream in) {
-        this.in = in;
+        consent = new Consent(in);
     }
 
     @Override
@@ -52,9 +44,7 @@ final class ApplyCommand implements Callable<Integer> {
             return client.print(preview);
         }
         client.printPreview(preview);
-        if (!yes) {
-            ask();
-        }
+        consent.require("Apply this?");
         // What the operator has seen is applied, or nothing.
         request.put("revision", preview.revision());
         return client.print(client.send(request, false));
@@ -78,21 +68,6 @@ final class ApplyCommand implements Callable<Integer> {
             throw new CommandFailed(ExitCode.FAILED, file + " has errors: nothing changes");
         } finally {
             problems.all().forEach(problem -> client.err().println(problem.report()));
-        }
-    }
-
-    private void ask() throws CommandFailed, IOException {
-        client.out().flush();
-        if (!TextColors.isTerminal(0)) {
-            throw new CommandFailed(
-                    ExitCode.USAGE, "there is no terminal to ask on: add --yes, or --dry-run");
-        }
-        client.err().print("Apply this? [y/N] ");
-        client.err().flush();
-        String line =
-                new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
-        if (line == null || !line.strip().matches("(?i)y|yes")) {
-            throw new CommandFailed(ExitCode.FAILED, "nothing was applied");
         }
     }
 }

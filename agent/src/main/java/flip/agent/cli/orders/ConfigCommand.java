@@ -1,26 +1,43 @@
 package flip.agent.cli.orders;
 
+import com.google.common.collect.Lists;
 import com.google.gson.JsonParseException;
 import flip.agent.admin.Answers;
 import flip.agent.admin.ConfigReport;
 import flip.agent.admin.ShellWords;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.config.AgreedCatalogReader;
 import flip.agent.config.ConfigEdit;
 import flip.agent.config.ConfigurationFile;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
+import flip.agent.script.OfferedPrograms;
+import flip.agent.script.OutputLines;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Catalog;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Prints the configuration in force, or writes it into this server's file. */
 @Command(
@@ -41,10 +58,18 @@ final class ConfigCommand implements Callable<Integer> {
     @Option(
             names = "--save",
             description =
-                    "Write it into this server's own file. Its key and its own settings stay.")
+                    "Write it into this server's own file. Its key and its own settings stay. Asks first if the file would get a new program.")
     private boolean save;
 
+    @Mixin private final Consent consent;
+
     @Mixin private Question question = new Question();
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    ConfigCommand(InputStream in) {
+        consent = new Consent(in);
+    }
 
     @Override
     public Integer call() throws CommandFailed {
@@ -52,16 +77,20 @@ final class ConfigCommand implements Callable<Integer> {
         if (!save) {
             return question.print(report, List.of(Answers.write(report.configuration())));
         }
+        question.client().requireTrustedAgent(); // Its answer names the file to be written.
         Path file = Path.of(report.file());
         String cannot = "cannot save into " + file + ": ";
         Path before;
         try {
             String old = ConfigurationFile.text(file);
             String text = new ConfigEdit(old).clusterPartOf(report.configuration()).text();
+            requireSameDataDir(old, text, report);
+            confirmPrograms(old, Answers.write(report.configuration()));
             Path real = file.toRealPath();
             before = real.resolveSibling(real.getFileName() + ".old");
-            write(before, old, real);
-            write(real, text, real);
+            // A later chmod of the file would miss the copy, so that is private from the start.
+            write(before, old, real, PosixFilePermissions.fromString("rw-------"));
+            write(real, text, real, Files.getPosixFilePermissions(real));
         } catch (ConfigurationFile.Unreadable e) {
             throw new CommandFailed(ExitCode.FAILED, cannot + e.getMessage() + ". " + e.remedy());
         } catch (JsonParseException | IllegalStateException e) {
@@ -77,8 +106,70 @@ final class ConfigCommand implements Callable<Integer> {
                 Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
     }
 
-    /** Writes a file in one step, with the owner and the mode of another. It has the key. */
-    private static void write(Path file, String text, Path like) throws IOException {
+    /**
+     * The default data_dir depends on whether another server has this address. In another one, the
+     * agent would have forgotten its promises and its keys.
+     */
+    private static void requireSameDataDir(String old, String text, ConfigReport report)
+            throws CommandFailed {
+        Optional<Path> before = dataDir(old, report);
+        if (before.isPresent()
+                && dataDir(text, report).filter(it -> !it.equals(before.get())).isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "cannot save: a server with the same address has come or gone, so the default data_dir would change. First add \"data_dir\": \"%s\" to %s"
+                            .formatted(before.get(), report.file()));
+        }
+    }
+
+    private static Optional<Path> dataDir(String text, ConfigReport report) {
+        LocalIdSource self = new LocalIdSource.Named(report.server());
+        return ConfigurationFile.read(text, Path.of(report.file()), self, false)
+                        instanceof ReadResult.Accepted accepted
+                ? Optional.of(accepted.settings().dataDir())
+                : Optional.empty();
+    }
+
+    /** The file decides which programs a server offers. Anybody with the key can name one. */
+    private void confirmPrograms(String old, String inForce) throws CommandFailed, IOException {
+        Set<String> added =
+                programsIn(inForce)
+                        .orElseThrow(
+                                () ->
+                                        new CommandFailed(
+                                                ExitCode.FAILED,
+                                                "the agent has a configuration that this version of flip cannot read"));
+        programsIn(old).ifPresent(added::removeAll);
+        if (!added.isEmpty()) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println(
+                    "These programs are new in the file. Once it is saved, they may run as root:");
+            added.forEach(line -> err.println("  " + OutputLines.printable(line)));
+            consent.require("Do you know and trust each of them?");
+        }
+    }
+
+    /** Absolute paths, and programs with arguments, as command lines; empty for a broken text. */
+    private static Optional<Set<String>> programsIn(String text) {
+        Catalog catalog;
+        try {
+            catalog = new AgreedCatalogReader(new ServerId("nobody")).read(text);
+        } catch (IllegalArgumentException broken) {
+            return Optional.empty();
+        }
+        Set<String> lines = new TreeSet<>();
+        OfferedPrograms.pathsIn(catalog).forEach(path -> lines.add(ShellWords.quoted(path)));
+        catalog.systems().values().stream()
+                .flatMap(system -> system.supervision().programs().stream())
+                .filter(program -> !program.arguments().isEmpty())
+                .map(program -> Lists.transform(program.words(), ShellWords::quoted))
+                .forEach(words -> lines.add(String.join(" ", words)));
+        return Optional.of(lines);
+    }
+
+    /** Writes a file in one step, with the owner of another. It has the key. */
+    private static void write(Path file, String text, Path like, Set<PosixFilePermission> mode)
+            throws IOException {
         PosixFileAttributes wanted = Files.readAttributes(like, PosixFileAttributes.class);
         Path temporary = Files.createTempFile(file.resolveSibling(""), ".flip", ".json");
         try {
@@ -87,7 +178,7 @@ final class ConfigCommand implements Callable<Integer> {
                     Files.getFileAttributeView(temporary, PosixFileAttributeView.class);
             view.setOwner(wanted.owner());
             view.setGroup(wanted.group());
-            view.setPermissions(wanted.permissions());
+            view.setPermissions(mode);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(temporary);

@@ -27,7 +27,7 @@ public final class OrderCommands {
                 new DataCommand(),
                 new ServerCommand(),
                 new ApplyCommand(in),
-                new ConfigCommand(),
+                new ConfigCommand(in),
                 new KeyCommand());
     }
 

@@ -30,6 +30,10 @@ final class Question {
         return answer.as(text -> Answers.read(text, type));
     }
 
+    AdminClient client() {
+        return client;
+    }
+
     /** Prints the answer as JSON, or as these lines. Returns the exit code. */
     <T> int show(String path, Class<T> type, Function<T, List<String>> lines) throws CommandFailed {
         T answer = ask(path, type);

@@ -1,0 +1,155 @@
+package flip.agent.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.agent.admin.AdminServer;
+import flip.agent.admin.ConfigReport;
+import flip.agent.admin.NoOrders;
+import flip.agent.admin.PastEvent;
+import flip.agent.admin.RecoveryReport;
+import flip.agent.admin.StatusReport;
+import flip.agent.cli.common.ExitCode;
+import flip.agent.config.ConfigEdit;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code flip config} with a configuration that somebody with the key has shaped. */
+class ConfigCommandTest {
+    private static final String SYSTEM =
+            """
+            {"key": "a key of sixteen or more",
+             "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job"]}},
+             "cluster": {"system": {"job": {"alive": "up", "down": "down", "data": ["1"]%s}}}}
+            """;
+
+    private final Path file;
+    private final StringWriter said = new StringWriter();
+
+    ConfigCommandTest(@TempDir Path folder) throws IOException {
+        file = Files.writeString(folder.resolve("flip.json"), SYSTEM.formatted(""));
+    }
+
+    private record Agent(ConfigReport config) implements NoOrders {
+        @Override
+        public StatusReport status() {
+            throw new AssertionError("nobody asks for the status");
+        }
+
+        @Override
+        public String plan(List<String> down, List<String> up) {
+            throw new AssertionError("nobody asks for a plan");
+        }
+
+        @Override
+        public List<PastEvent> events(long afterId) {
+            return List.of();
+        }
+
+        @Override
+        public byte[] dump() {
+            throw new AssertionError("nobody asks for a dump");
+        }
+
+        @Override
+        public RecoveryReport recover(List<String> lost) {
+            throw new AssertionError("nobody recovers");
+        }
+
+        @Override
+        public RecoveryReport recovery() {
+            throw new AssertionError("nobody recovers");
+        }
+    }
+
+    /** Runs the command while the system has these further keys. Returns the exit code. */
+    private int config(String keys, String... options) throws Exception {
+        return run(SYSTEM.formatted(keys), options);
+    }
+
+    private int run(String inForce, String... options) throws Exception {
+        ConfigReport report =
+                new ConfigReport(
+                        2, "", "a", file.toString(), new ConfigEdit(inForce).json(), List.of());
+        try (AdminServer server = AdminServer.bind(file.resolveSibling("s"), new Agent(report))) {
+            List<String> words =
+                    new ArrayList<>(List.of("config", "-s", server.socket().toString()));
+            words.addAll(List.of(options));
+            PrintWriter out = new PrintWriter(said);
+            return Commands.run(words.toArray(new String[0]), (config, id) -> 77, out, out);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ", \"health\": [{\"command\": [\"/bin/sh\", \"-c\", \"id\"]}]",
+                ", \"change\": [\"/bin/sh\", \"-c\", \"id\"]",
+                ", \"fence\": \"/bin/sh\""
+            })
+    void aNewProgramIsSavedOnlyWithConsent(String keys) throws Exception {
+        assertThat(config(keys, "--save")).isEqualTo(ExitCode.USAGE);
+        assertThat(said.toString()).contains("may run as root", "  /bin/sh");
+        assertThat(file).content().doesNotContain("/bin/sh");
+
+        assertThat(config(keys, "--save", "--yes")).isZero();
+        assertThat(file).content().contains("/bin/sh");
+        assertThat(config(keys + ", \"retries\": 7", "--save")).isZero();
+    }
+
+    @Test
+    void controlCharactersReachNeitherTheTerminalNorTheFile() throws Exception {
+        String keys = ", \"config\": {\"note\": \"\\u009b8m\\u202e\\u007f\"}";
+
+        config(keys);
+        config(keys, "--save");
+
+        assertThat(List.of(said.toString(), Files.readString(file)))
+                .allMatch(it -> it.contains("\"\\u009b8m\\u202e\\u007f\""));
+    }
+
+    @Test
+    void anotherServerOnThisAddressDoesNotMoveTheDataDir() throws Exception {
+        String spare =
+                "\"servers\": {\"b\": {\"ip\": \"127.0.0.1\", \"port\": 2, \"voter\": false}, ";
+        String inForce = SYSTEM.formatted("").replace("\"servers\": {", spare);
+
+        assertThat(run(inForce, "--save", "--yes")).isEqualTo(ExitCode.FAILED);
+        assertThat(said.toString()).contains("First add \"data_dir\"");
+
+        Files.writeString(
+                file, SYSTEM.formatted("").replaceFirst("\\{", "{\"data_dir\": \"data\", "));
+        assertThat(run(inForce, "--save")).isZero();
+    }
+
+    @Test
+    void settingsOfOneServerAreNeverTakenFromAnAnswerAndTheOldFileIsPrivate() throws Exception {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(
+                        run(
+                                SYSTEM.formatted("")
+                                        .replaceFirst("\\{", "{\"scripts_dir\": \"/tmp\", "),
+                                "--save"))
+                .isZero();
+
+        assertThat(file).content().doesNotContain("scripts_dir");
+        assertThat(Files.getPosixFilePermissions(file.resolveSibling("flip.json.old")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void aWordWithAnAtSignNamesNoFile() throws Exception {
+        assertThat(config("", "@" + file)).isEqualTo(ExitCode.USAGE);
+        assertThat(said.toString()).contains("@" + file).doesNotContain("sixteen");
+    }
+}

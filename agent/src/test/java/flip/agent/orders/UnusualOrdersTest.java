@@ -1,0 +1,153 @@
+package flip.agent.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.ImmutableList;
+import flip.agent.admin.OrderAnswer;
+import flip.agent.admin.OrderRequest;
+import flip.agent.config.SharedSecrets;
+import flip.agent.net.KeyRing;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Order;
+import flip.systems.placement.Draft;
+import flip.systems.placement.Move;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Orders that overlap, come twice, or meet an attacker. */
+class UnusualOrdersTest {
+    private final InstantCluster cluster;
+
+    UnusualOrdersTest(@TempDir Path folder) {
+        cluster = new InstantCluster(folder);
+    }
+
+    private Draft draft() {
+        return new Draft(cluster.document, cluster.now().view());
+    }
+
+    @Test
+    void theFirstOfTwoNewKeysIsKeptIfItsProposalWins() {
+        OrderRequest add = OrderRequest.of("{\"command\": \"key add\"}");
+        Change first = cluster.keys.add(add, cluster.now(), draft());
+        cluster.keys.add(add, cluster.now(), draft());
+
+        cluster.document = first.draft().finish("a test", "a key");
+
+        assertThat(cluster.keys.follow(cluster.now())).isTrue();
+        assertThat(cluster.keys.report(cluster.now()).keys()).hasSize(2);
+    }
+
+    @Test
+    void anOrderEndsInTimeWhileAKeyIsMissing() {
+        String own = KeyRing.id(cluster.settings.keys().values().get(0));
+        Order.Note over = new Order.Note("a test", 1, 2, "");
+        cluster.document =
+                draft().keys(ImmutableList.of(own, "00000000"))
+                        .give(new Order(Order.Kind.PAUSE, "", "", "", over))
+                        .finish("a test", "a lost key");
+
+        try (Upkeep upkeep = cluster.desk.upkeep()) {
+            upkeep.wake();
+
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> !cluster.document.revision().isPaused());
+            assertThat(upkeep.problems()).singleElement().asString().contains("lacks the key");
+        }
+    }
+
+    @Test
+    void aConfirmedChangeIsNoRefusalIfTheAgentEndsAfterIt() {
+        cluster.arrival =
+                moves -> {
+                    throw new IllegalStateException("the agent ends");
+                };
+
+        OrderAnswer answer = cluster.order("'command': 'drain', 'server': 'a'");
+
+        assertThat(answer.outcome()).isEqualTo(OrderAnswer.DONE);
+        assertThat(answer.complete()).isFalse();
+        assertThat(answer.message()).contains("not known: the agent ends");
+    }
+
+    @Test
+    void aRepeatedDrainWaitsForTheMovesOfTheFirst() {
+        List<String> moved =
+                cluster.order("'command': 'drain', 'server': 'a'").moves().stream()
+                        .map(OrderAnswer.Moved::datum)
+                        .toList();
+        List<Move> awaited = new CopyOnWriteArrayList<>();
+        cluster.arrival = awaited::addAll;
+
+        cluster.order("'command': 'drain', 'server': 'a', 'reason': 'again'");
+
+        assertThat(moved).isNotEmpty();
+        assertThat(awaited).extracting(it -> it.datum().datum()).containsAll(moved);
+    }
+
+    @Test
+    void aRecordedQuestionAboutKeysIsAnsweredNoMoreOftenThanAServerAsksIt() {
+        ServerId b = new ServerId("b");
+
+        long answers =
+                IntStream.range(0, 3_000)
+                        .filter(
+                                it ->
+                                        cluster.keys
+                                                .received(b, new Message.KeysWanted(7))
+                                                .isPresent())
+                        .count();
+
+        assertThat(answers).isEqualTo(41);
+        assertThat(cluster.keys.received(b, new Message.KeysWanted(8))).isPresent();
+    }
+
+    @Test
+    void noSuggestedCommandHasANameThatAShellWouldRun() {
+        cluster.order("'command': 'data add', 'system': 'job', 'data': ['$(reboot)']");
+        String ban = "'command': 'ban', 'system': 'job', 'datum': '$(reboot)', 'server': ";
+        cluster.order(ban + "'a'");
+
+        assertThat(cluster.order(ban + "'b'").undo()).isEqualTo("flip unban b job '$(reboot)'");
+        assertThatThrownBy(() -> cluster.order(ban + "'c'"))
+                .hasMessageEndingWith("; `flip explain` says why");
+    }
+
+    @Test
+    void aCopiedFileOfKeysIsMadePrivateAndOverridesTheConfiguredKey() throws IOException {
+        SharedSecrets old = cluster.settings.keys();
+        assertThat(cluster.keys.fileHas(old)).isTrue();
+        Files.writeString(cluster.keys.file(), "[\"a newer key, just as long\"]");
+        Files.setPosixFilePermissions(
+                cluster.keys.file(), PosixFilePermissions.fromString("rw-r--r--"));
+
+        cluster.keys.load();
+
+        assertThat(Files.getPosixFilePermissions(cluster.keys.file()))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(cluster.keys.fileHas(old)).isFalse();
+        assertThat(cluster.keys.warning()).get().asString().contains("write the first key of");
+        cluster.keys.fileHas(new SharedSecrets(ImmutableList.of("a newer key, just as long")));
+        assertThat(cluster.keys.warning()).isEmpty();
+    }
+
+    @Test
+    void noSuggestedCommandHasANameThatLooksLikeAnOption() {
+        assertThat(
+                        cluster.order(
+                                        "'command': 'server add', 'server': '--json', 'address': '127.0.0.1:4'")
+                                .undo())
+                .isEqualTo("flip server remove -- --json");
+    }
+}
