@@ -1,9 +1,12 @@
 package flip.agent.fuzz;
 
+import flip.agent.FilesFuzz;
 import flip.agent.admin.AdminFuzz;
+import flip.agent.cli.migrate.ImportFuzz;
 import flip.agent.disk.PromiseFuzz;
 import flip.agent.driver.DriverFuzz;
 import flip.agent.net.SealedFuzz;
+import flip.agent.orders.OrderFuzz;
 import flip.agent.script.OutputFuzz;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +27,9 @@ enum Target {
     SEALED(SealedFuzz::fuzzerTestOneInput, 2_000, 1_500),
     PROMISE(PromiseFuzz::fuzzerTestOneInput, 20_000, 500),
     ADMIN(AdminFuzz::fuzzerTestOneInput, 1_000, 2_000),
+    ORDER(OrderFuzz::fuzzerTestOneInput, 150, 2_000),
+    FILES(FilesFuzz::fuzzerTestOneInput, 300, 1_000),
+    IMPORT(ImportFuzz::fuzzerTestOneInput, 2_000, 4_000),
     DRIVER(DriverFuzz::fuzzerTestOneInput, 1_000, 2_000),
     OUTPUT(OutputFuzz::fuzzerTestOneInput, 2_000, 2_000);
 
