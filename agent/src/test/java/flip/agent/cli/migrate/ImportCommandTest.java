@@ -90,6 +90,24 @@ class ImportCommandTest {
                         "routes: 198.51.100.0/24 via 192.0.2.254\n");
     }
 
+    @Test
+    void routersWithIpv6KeepTheirAddressesTogether() throws IOException {
+        String routers =
+                ROUTER.replace(
+                                "192.0.2.50/24 dev eth1 label eth1:web brd +",
+                                "fe80::50/64 dev eth1\n 2001:db8::50/64 dev eth1")
+                        .replace(
+                                "198.51.100.0/24 via 192.0.2.254",
+                                "2001:db8:1::/48 via 2001:db8::fe")
+                        .replace("192.0.2.", "2001:db8::");
+
+        assertThat(said("keepalived", routers, "--arbiter", "c=2001:db8::3"))
+                .contains("is written", "2001:db8:1::/48 (line 16): \"routes\" cannot say this");
+        assertThat(Files.readString(result()).replace("\"", ""))
+                .containsSubsequence(
+                        "ip: 2001:db8::1,", "group:", "fe80::50/64", "2001:db8::50/64");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -99,6 +117,7 @@ class ImportCommandTest {
         keepalived | }                         | line 1 has a } too many
         keepalived | virtual_server ::1 80 {}  | it has no vrrp_instance
         keepalived | vrrp_instance a {}        | does not name the routers
+        vippy      | {version: x, nodes: [], vips: []} | version is "x", and must be a whole number
         vippy      | [1                        | the file is not as vippy documents it
         vippy      | {nodes: 1, vips: []}      | nodes is not as vippy documents it
         vippy      | {nodes: [], vips: [[{}]]} | lacks "interface"
