@@ -274,10 +274,18 @@ public final class ClusterKeys {
                     theirs -> !theirs.get(0).equals(id),
                     "still encrypts with key " + id);
         }
-        String hint = "Next, on each server: " + remedy();
+        String without = String.join(", ", request.list(WITHOUT));
+        String hint =
+                (without.isEmpty()
+                                ? ""
+                                : "The key still opens the cluster through a server that has it: copy "
+                                        + file()
+                                        + " there before its next start. ")
+                        + "Next, on each server: "
+                        + remedy();
         return new Change(
                 draft.keys(ImmutableList.copyOf(others)),
-                "key " + id + " is removed for good",
+                "key " + id + " is removed" + (without.isEmpty() ? "" : ", except on " + without),
                 "",
                 hint,
                 List.of());

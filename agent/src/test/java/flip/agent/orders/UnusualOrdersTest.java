@@ -150,4 +150,18 @@ class UnusualOrdersTest {
                                 .undo())
                 .isEqualTo("flip server remove -- --json");
     }
+
+    @Test
+    void aKeyIsNotCalledRemovedFromAServerThatIsLeftOut() {
+        String undo = cluster.order("'command': 'key add'").undo();
+        String id = undo.replace("flip key remove ", "");
+
+        assertThat(
+                        cluster.order(
+                                        "'command': 'key remove', 'without': ['c'], 'key': '"
+                                                + id
+                                                + "'")
+                                .message())
+                .contains("is removed, except on c", "before its next start");
+    }
 }
