@@ -96,6 +96,10 @@ final class Acceptor {
         }
         boolean news = !round.ballot().equals(before.acceptedBallot());
         self.stateTracker().accepted(round.ballot(), view);
+        if (!self.knownView().isFormed()) {
+            // This view may be chosen after every file has been replaced.
+            self.rememberConfigurations(view);
+        }
         if (news) {
             effects.note(new Notice.Accepted(round, view));
         }

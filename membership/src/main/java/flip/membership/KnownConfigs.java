@@ -33,6 +33,10 @@ final class KnownConfigs {
 
     private final Function<String, ClusterConfig> reader;
     private final Set<ConfigVersion> refused = new LinkedHashSet<>();
+
+    /** Text on the disk at the start. A first view that this voter has accepted may need it. */
+    private final ClusterConfig remembered;
+
     private ClusterConfig own;
     private ClusterConfig latest;
     private Optional<ClusterConfig> candidate;
@@ -60,15 +64,16 @@ final class KnownConfigs {
         this.reader = reader;
         own = file;
         View known = persistentState.map(PersistentState::knownView).orElse(View.NONE);
-        // Before a cluster is formed, another file replaces the remembered text, unless it is
-        // older.
-        latest =
+        remembered =
                 persistentState
                         .map(PersistentState::configurationText)
                         .filter(text -> !text.isEmpty())
                         .map(reader)
-                        .filter(it -> known.isFormed() || !isOtherFile(it))
                         .orElse(file);
+        // A new cluster forms with the file. A recovery keeps the text of the former cluster,
+        // unless the file has replaced it.
+        boolean recovers = persistentState.filter(it -> !it.recovery().isNone()).isPresent();
+        latest = known.isFormed() || (recovers && !isOtherFile(remembered)) ? remembered : file;
         candidate =
                 persistentState
                         .map(PersistentState::candidateText)
@@ -227,7 +232,8 @@ final class KnownConfigs {
     }
 
     Optional<ClusterConfig> find(ConfigVersion configVersion) {
-        for (ClusterConfig each : new ClusterConfig[] {latest, own, candidate.orElse(latest)}) {
+        for (ClusterConfig each :
+                new ClusterConfig[] {latest, own, candidate.orElse(latest), remembered}) {
             if (each.configVersion().equals(configVersion)) {
                 return Optional.of(each);
             }

@@ -112,4 +112,19 @@ class DifferingFilesTest {
         assertThat(cluster.get("a").view().configVersion().version()).isEqualTo(2);
         assertThat(prepares.get()).as("prepares in a minute").isLessThan(20);
     }
+
+    /** Seeds 2102110, 2200623 and 2201082 of {@code --always ORDERS}. */
+    @Test
+    void aClusterFormsIfAllFilesAreReplacedAfterItsFirstViewWasAccepted() {
+        Conversation cluster = three();
+        cluster.lose(letter -> letter.message().body() instanceof Message.Accepted);
+        cluster.start("a", "b", "c").runFor(SECOND).crash("a", "b", "c").lose(letter -> false);
+
+        List.of("a", "b", "c").forEach(server -> cluster.file(server, file(2, 77)));
+        cluster.start("a", "b", "c").runFor(SECOND.multipliedBy(5));
+
+        assertThat(cluster.get("a").view().configVersion().version()).isEqualTo(1);
+        assertThat(cluster.get("a").waitingFor()).isEmpty();
+        assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
+    }
 }
