@@ -294,7 +294,7 @@ public final class ClusterKeys {
     private static String take(OrderRequest request, List<String> ids) {
         request.takes(KEY, WITHOUT);
         String id = request.text(KEY);
-        if (!ids.remove(id)) {
+        if (!ids.removeIf(id::equals)) { // A hostile document may name it twice.
             // What was written may be a secret, so it is not repeated.
             throw new IllegalArgumentException("there is no key with that id; the ids are " + ids);
         }

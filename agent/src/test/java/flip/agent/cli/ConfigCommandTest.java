@@ -152,4 +152,11 @@ class ConfigCommandTest {
         assertThat(config("", "@" + file)).isEqualTo(ExitCode.USAGE);
         assertThat(said.toString()).contains("@" + file).doesNotContain("sixteen");
     }
+
+    @Test
+    void noFileIsSavedWithWhichTheServerWouldNotStart() throws Exception {
+        assertThat(run(SYSTEM.formatted("").replace("\"a\": {", "\"b\": {"), "--save"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(file).hasContent(SYSTEM.formatted(""));
+    }
 }

@@ -164,4 +164,16 @@ class UnusualOrdersTest {
                                 .message())
                 .contains("is removed, except on c", "before its next start");
     }
+
+    @Test
+    void aKeyThatADocumentNamesTwiceIsRemovedAtOnce() {
+        String added = cluster.order("'command': 'key add'").undo().replace("flip key remove ", "");
+        String own = cluster.document.revision().keyIds().get(0);
+        cluster.document =
+                draft().keys(ImmutableList.of(own, added, added)).finish("a test", "twice");
+
+        cluster.order("'command': 'key remove', 'key': '" + added + "'");
+
+        assertThat(cluster.document.revision().keyIds()).containsExactly(own);
+    }
 }

@@ -113,8 +113,13 @@ final class ConfigCommand implements Callable<Integer> {
     private static void requireSameDataDir(String old, String text, ConfigReport report)
             throws CommandFailed {
         Optional<Path> before = dataDir(old, report);
-        if (before.isPresent()
-                && dataDir(text, report).filter(it -> !it.equals(before.get())).isPresent()) {
+        Optional<Path> after = dataDir(text, report);
+        if (before.isPresent() && after.isEmpty()) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "cannot save: this server would not start with that file. Is it still in the configuration? `flip config > new.json; flip apply --dry-run new.json` names other errors");
+        }
+        if (before.isPresent() && !after.equals(before)) {
             throw new CommandFailed(
                     ExitCode.FAILED,
                     "cannot save: a server with the same address has come or gone, so the default data_dir would change. First add \"data_dir\": \"%s\" to %s"
