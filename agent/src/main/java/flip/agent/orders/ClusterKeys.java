@@ -67,7 +67,7 @@ public final class ClusterKeys {
         file = new SideFile(settings.dataDir().resolve("keys"));
         configured = settings.keys().values();
         secrets = configured;
-        exchange = new KeyExchange(settings.self(), cluster, () -> secrets);
+        exchange = new KeyExchange(settings.self(), cluster, this::secrets);
     }
 
     /** Reads the keys in {@code data_dir}, if there are any. */
@@ -102,6 +102,10 @@ public final class ClusterKeys {
     /** The keys with which a node begins. */
     public KeyRing ring() {
         return KeyRing.of(secrets);
+    }
+
+    List<String> secrets() {
+        return secrets;
     }
 
     Path file() {

@@ -3,13 +3,13 @@ package flip.agent.orders;
 import static flip.agent.admin.ShellWords.flip;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.LinkedHashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,13 +26,8 @@ final class KeyExchange {
 
     private static final Duration REPEAT = Duration.ofMillis(100);
 
-    /**
-     * Most answers to one question. A server asks no more often, but a stranger could replay it.
-     */
-    private static final long MOST_ANSWERS = PATIENCE.dividedBy(REPEAT) + 1;
-
-    /** Most questions whose answers are counted. A rotation asks fewer than ten. */
-    private static final int MOST_QUESTIONS = 1024;
+    /** Most questions that are remembered as answered. A command asks 40 at most. */
+    private static final int MOST_QUESTIONS = 4096;
 
     private final ServerId self;
     private final ClusterAccess cluster;
@@ -41,8 +36,8 @@ final class KeyExchange {
     /** Answers to each open question, by its nonce. So a recorded answer counts for nothing. */
     private final Map<Long, Map<ServerId, List<String>>> questions = new ConcurrentHashMap<>();
 
-    /** Number of answers that this server gave, by nonce, the oldest first. */
-    private final Multiset<Long> answered = LinkedHashMultiset.create();
+    /** Nonces of the questions that this server has answered, the oldest first. */
+    private final Set<Long> answered = new LinkedHashSet<>();
 
     KeyExchange(ServerId self, ClusterAccess cluster, Supplier<List<String>> secrets) {
         this.self = self;
@@ -63,15 +58,13 @@ final class KeyExchange {
         return Optional.empty();
     }
 
+    /** A stranger may replay a question, so each is answered once. */
     private boolean mayAnswer(long nonce) {
-        int before = answered.count(nonce);
-        if (before < MOST_ANSWERS) {
-            answered.add(nonce);
+        boolean isNew = answered.add(nonce);
+        if (answered.size() > MOST_QUESTIONS) {
+            answered.remove(answered.iterator().next());
         }
-        if (answered.elementSet().size() > MOST_QUESTIONS) {
-            answered.setCount(answered.iterator().next(), 0);
-        }
-        return before < MOST_ANSWERS;
+        return isNew;
     }
 
     /**
@@ -80,9 +73,9 @@ final class KeyExchange {
      */
     Map<ServerId, List<String>> ask(
             Set<ServerId> servers, Predicate<Map<ServerId, List<String>>> isEnough) {
-        long nonce = new SecureRandom().nextLong();
+        SecureRandom random = new SecureRandom();
         Map<ServerId, List<String>> answers = new ConcurrentHashMap<>();
-        questions.put(nonce, answers);
+        List<Long> nonces = new ArrayList<>();
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         try {
             while (true) {
@@ -90,13 +83,16 @@ final class KeyExchange {
                 if (isEnough.test(answers) || System.nanoTime() - deadline > 0) {
                     return new TreeMap<>(answers);
                 }
+                long nonce = random.nextLong();
+                nonces.add(nonce);
+                questions.put(nonce, answers);
                 servers.stream()
                         .filter(it -> !it.equals(self))
                         .forEach(it -> cluster.send(it, new Message.KeysWanted(nonce)));
                 Uninterruptibles.sleepUninterruptibly(REPEAT);
             }
         } finally {
-            questions.remove(nonce);
+            nonces.forEach(questions::remove);
         }
     }
 }

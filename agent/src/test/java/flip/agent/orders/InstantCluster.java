@@ -17,7 +17,9 @@ import flip.systems.placement.Draft;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -43,6 +45,8 @@ final class InstantCluster implements ClusterAccess {
 
     /** Answers whether moves are complete. */
     volatile Predicate<List<Move>> arrival = moves -> true;
+
+    private final Map<ServerId, KeyExchange> others = new TreeMap<>();
 
     InstantCluster(Path folder) {
         Path file = folder.resolve("flip.json");
@@ -94,7 +98,9 @@ final class InstantCluster implements ClusterAccess {
 
     @Override
     public synchronized void send(ServerId to, Message.Body body) {
-        keys.received(settings.self(), body).ifPresent(answer -> keys.received(to, answer));
+        others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets))
+                .received(settings.self(), body)
+                .ifPresent(answer -> keys.received(to, answer));
     }
 
     @Override

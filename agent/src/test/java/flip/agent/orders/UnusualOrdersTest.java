@@ -97,7 +97,7 @@ class UnusualOrdersTest {
     }
 
     @Test
-    void aRecordedQuestionAboutKeysIsAnsweredNoMoreOftenThanAServerAsksIt() {
+    void aRecordedQuestionAboutKeysIsAnsweredOnce() {
         ServerId b = new ServerId("b");
 
         long answers =
@@ -109,7 +109,7 @@ class UnusualOrdersTest {
                                                 .isPresent())
                         .count();
 
-        assertThat(answers).isEqualTo(41);
+        assertThat(answers).isEqualTo(1);
         assertThat(cluster.keys.received(b, new Message.KeysWanted(8))).isPresent();
     }
 
