@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import flip.agent.admin.StatusReport;
+import flip.agent.script.OutputLines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
@@ -116,8 +117,12 @@ public final class AdminClient {
             out.write(bytes);
         }
 
-        /** The sentence in an error that was answered. */
+        /** The sentence in an error that was answered. It may quote names from other servers. */
         public String complaint() {
+            return OutputLines.printable(message());
+        }
+
+        private String message() {
             String body = body();
             try {
                 JsonElement message = JsonParser.parseString(body).getAsJsonObject().get("message");

@@ -8,7 +8,6 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
-import flip.agent.script.OutputLines;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +72,7 @@ final class OrderClient {
         if (json) {
             out().print(answer.body());
         }
-        String why = OutputLines.printable(answer.complaint());
+        String why = answer.complaint();
         throw answer.isUnknown()
                 ? new CommandFailed(ExitCode.UNFINISHED, why)
                 : new CommandFailed(ExitCode.FAILED, "refused: " + why);

@@ -4,7 +4,6 @@ import flip.agent.admin.Answers;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.script.OutputLines;
 import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
@@ -25,7 +24,7 @@ final class Question {
     <T> T ask(String path, Class<T> type) throws CommandFailed {
         AdminClient.Answer answer = client.get(path);
         if (!answer.isOk()) {
-            throw new CommandFailed(ExitCode.FAILED, OutputLines.printable(answer.complaint()));
+            throw new CommandFailed(ExitCode.FAILED, answer.complaint());
         }
         return answer.as(text -> Answers.read(text, type));
     }
