@@ -9,7 +9,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import flip.agent.script.OutputLines;
 import flip.systems.catalog.Document;
 import java.util.List;
 import java.util.function.Predicate;
@@ -37,7 +36,7 @@ public final class ConfigEdit {
 
     /** The text for people. */
     public String text() {
-        return OutputLines.printableJson(GSON.toJson(root)) + "\n";
+        return GSON.toJson(root) + "\n";
     }
 
     public ConfigEdit version(long version) {

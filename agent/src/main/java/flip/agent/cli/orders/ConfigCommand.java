@@ -83,7 +83,9 @@ final class ConfigCommand implements Callable<Integer> {
         Path before;
         try {
             String old = ConfigurationFile.text(file);
-            String text = new ConfigEdit(old).clusterPartOf(report.configuration()).text();
+            String text =
+                    OutputLines.printableJson(
+                            new ConfigEdit(old).clusterPartOf(report.configuration()).text());
             requireSameDataDir(old, text, report);
             confirmPrograms(old, Answers.write(report.configuration()));
             Path real = file.toRealPath();
