@@ -183,7 +183,10 @@ class ClusterConfigTextTest {
                 String damaged = text.substring(0, at) + other + text.substring(at + 1);
                 Throwable thrown = catchThrowable(() -> Document.read(damaged, part -> file));
                 if (thrown != null) {
-                    assertThat(thrown).as(damaged).isInstanceOf(IllegalArgumentException.class);
+                    assertThat(thrown)
+                            .as(damaged)
+                            .isExactlyInstanceOf(IllegalArgumentException.class)
+                            .hasMessageNotContaining("enum");
                 }
             }
         }

@@ -1,5 +1,6 @@
 package flip.systems.catalog;
 
+import com.google.common.base.Enums;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
@@ -160,7 +161,7 @@ public final class Document {
         List<String> first = lines.get(0);
         return of(
                 file,
-                Long.parseLong(field(first, 1)),
+                number(field(first, 1), 10),
                 new Revision(field(first, 2), field(first, 3), orders.build(), keyIds.build()),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
@@ -171,21 +172,26 @@ public final class Document {
 
     private static Order order(List<String> line) {
         return new Order(
-                Order.Kind.valueOf(field(line, 1)),
+                Enums.getIfPresent(Order.Kind.class, field(line, 1))
+                        .toJavaUtil()
+                        .orElseThrow(
+                                () ->
+                                        new IllegalArgumentException(
+                                                "the document has an order that this version of flip does not know")),
                 field(line, 2),
                 field(line, 3),
                 field(line, 4),
                 new Order.Note(
                         field(line, 5),
-                        Long.parseLong(field(line, 6)),
-                        Long.parseLong(field(line, 7)),
+                        number(field(line, 6), 10),
+                        number(field(line, 7), 10),
                         field(line, 8)));
     }
 
     private static List<ServerId> servers(SystemSpec spec, String digits) {
         List<ServerId> servers = new ArrayList<>();
         for (int at = 0; at + 2 <= digits.length(); at += 2) {
-            int place = Integer.parseInt(digits, at, at + 2, HEX);
+            int place = (int) number(digits.substring(at, at + 2), HEX);
             if (place < 0
                     || place >= spec.servers().size()
                     || servers.contains(spec.servers().get(place))) {
@@ -200,6 +206,14 @@ public final class Document {
                     "the homes of " + spec.name() + " do not fit its type");
         }
         return servers;
+    }
+
+    private static long number(String digits, int radix) {
+        try {
+            return Long.parseLong(digits, radix);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("a number in the document is damaged", e);
+        }
     }
 
     private static String field(List<String> line, int at) {
