@@ -247,7 +247,7 @@ public final class Node {
                     .plan(reconciler.desiredState().view())
                     .ifPresent(
                             plan -> {
-                                reconciler.planned(plan);
+                                reconciler.planned(now, plan);
                                 if (plan.needs(self)) {
                                     effects.addAll(membership.needed(now));
                                 }

@@ -87,6 +87,16 @@ final class PendingGroup {
         servedElsewhere = elsewhere;
     }
 
+    /**
+     * Notes that a plan gives the group to this server. That ends an exclusion whose time is over,
+     * for good. Otherwise each late request would undo the one before it, without end.
+     */
+    void givenHere(Moment now) {
+        if (!excludedUntil.isAfter(now)) {
+            excludedUntil = Moment.NEVER;
+        }
+    }
+
     /** Notes that {@code alive} failed. After that many retries, another server is next. */
     void failed(Moment now, int retries) {
         if (failures > retries && !isExcluded(now)) {

@@ -86,14 +86,16 @@ final class PendingGroups {
      * Takes a new plan. Groups that it lacks, or has changed, are forgotten. The wait for groups of
      * other servers ends.
      */
-    void planned(Plan plan) {
+    void planned(Moment now, Plan plan) {
         view = plan.view();
         pendingGroups.values().removeIf(pendingGroup -> !isUnchanged(pendingGroup.placed(), plan));
         for (PendingGroup pendingGroup : pendingGroups.values()) {
             PlacedGroup placed =
                     Objects.requireNonNull(plan.groups().get(pendingGroup.placed().name()));
             pendingGroup.planned(placed, canAnotherHave(placed, placed.owners()));
-            if (!placed.owners().contains(self)) {
+            if (placed.owners().contains(self)) {
+                pendingGroup.givenHere(now);
+            } else {
                 pendingGroup.stopWaiting();
             }
         }

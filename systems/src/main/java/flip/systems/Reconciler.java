@@ -112,7 +112,7 @@ final class Reconciler {
      * the first time. Somebody may have put it on this host already: then it is released here. What
      * this server gets stays where it is, and {@code alive} takes it over.
      */
-    void planned(Plan plan) {
+    void planned(Moment now, Plan plan) {
         boolean foreign = holdings.isForeignPossible();
         if (foreign || desiredState.plan().view().isFormed()) {
             plan.newOfOthers(desiredState.plan(), desiredState.self(), foreign)
@@ -127,7 +127,7 @@ final class Reconciler {
             }
         }
         actions.addAll(desiredState.planned(plan));
-        pendingGroups.planned(plan);
+        pendingGroups.planned(now, plan);
         holdings.planned(plan);
         trigger.change();
     }

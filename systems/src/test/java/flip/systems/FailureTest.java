@@ -316,4 +316,17 @@ class FailureTest {
 
         assertThat(stage.reconcile()).contains("exclude []");
     }
+
+    /** Seed 2302520: each request undid the one before it, every 4 ms. */
+    @Test
+    void aLateExclusionIsNotAskedForAgainOnceTheGroupWasGivenBack() {
+        Stage stage = excluded(CATALOG);
+        stage.passes(Duration.ofSeconds(60));
+        stage.installs(view(3, CATALOG, "a", "b", "c"), CATALOG);
+        assertThat(stage.reconcile()).contains("exclude []");
+
+        stage.installs(excluding(view(4, CATALOG, "a", "b", "c"), OF_A), CATALOG);
+
+        assertThat(stage.reconcile()).doesNotContain("exclude [1]");
+    }
 }

@@ -143,7 +143,7 @@ final class Stage {
 
     /** Puts the plan of the installed view in force. */
     void plans(Catalog catalog) {
-        reconciler.planned(new Plan(catalog, view, self));
+        reconciler.planned(now, new Plan(catalog, view, self));
     }
 
     void installs(View installed) {
