@@ -265,7 +265,7 @@ public final class Membership {
     public List<Effect> clockJumped(Moment now) {
         Effects effects = begin(now);
         local.leaseHolder().lapse();
-        self.sequenceNumbers().forgetTimes();
+        self.sequenceNumbers().clockJumped(now, self.stateTracker().durable().sequenceLimit());
         // The machine may have been suspended. The monotonic clock does not show for how long.
         self.members().restartSilence(now);
         effects.warn("the clock jumped ahead: every lease has to be granted again");

@@ -15,6 +15,9 @@ final class SequenceNumbers {
      */
     private static final int REMEMBERED = 8192;
 
+    /** Fewest numbers that are left out after a jump of the clock: those of many hours. */
+    private static final long SKIPPED = 1L << 24;
+
     private final long first;
     private final long[] sentAt = new long[REMEMBERED];
     private final ServerId[] sentTo = new ServerId[REMEMBERED];
@@ -48,7 +51,7 @@ final class SequenceNumbers {
     boolean wasSent(long sequenceNumber, ServerId to) {
         return isOfThisProcess(sequenceNumber)
                 && (!isRemembered(sequenceNumber)
-                        || sentTo[(int) (sequenceNumber % REMEMBERED)].equals(to));
+                        || to.equals(sentTo[(int) (sequenceNumber % REMEMBERED)]));
     }
 
     private boolean isOfThisProcess(long sequenceNumber) {
@@ -62,8 +65,17 @@ final class SequenceNumbers {
     /**
      * Forgets when earlier messages were sent, because the clock stood still. An answer that waited
      * while this server slept would otherwise grant a lease that ended long ago (I10).
+     *
+     * <p>Also leaves out many numbers. A machine that was set back to a snapshot has used the next
+     * ones before, and somebody may have recorded the answers.
+     *
+     * @param limit end of the numbers that the state on disk reserves
      */
-    void forgetTimes() {
+    void clockJumped(Moment now, long limit) {
+        next +=
+                Math.min(
+                        SKIPPED + Math.floorMod(now.nanos(), SKIPPED),
+                        Math.max(0, limit - next) / 4);
         datedFrom = next;
     }
 

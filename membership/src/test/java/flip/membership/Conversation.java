@@ -407,7 +407,7 @@ final class Conversation {
         }
     }
 
-    private void arrives(Letter letter) {
+    void arrives(Letter letter) {
         Membership receiver = running.get(letter.to());
         if (receiver != null) {
             perform(letter.to(), receiver.received(now, letter.message()));

@@ -137,6 +137,24 @@ final class RareCasesTest {
         }
     }
 
+    /** Two runs of a conversation are alike. So the second is the first, set back in time. */
+    @Test
+    void recordedAcksGiveNoLeaseToAMachineThatWasSetBackToASnapshot() {
+        List<Letter> recorded = new ArrayList<>();
+        of("a", "b", "c").lose(letter -> !recorded.add(letter)).runFor(SECOND);
+        recorded.removeIf(
+                it -> !it.to().equals("a") || !(it.message().body() instanceof Message.Ack));
+        Conversation restored = of("a", "b", "c").isolate("a");
+
+        restored.jump("a");
+
+        assertThat(recorded).isNotEmpty();
+        for (Letter ack : recorded) {
+            restored.runFor(Duration.ofMillis(40)).arrives(ack);
+            assertThat(restored.isLeased("a")).isFalse();
+        }
+    }
+
     @Test
     void aProposedDownDoesNotConcernAnotherIdentity() {
         ServerId x = new ServerId("x");
