@@ -334,7 +334,9 @@ final class NodeLoop implements World {
 
     /** Without an address, a message is lost, as on any network. */
     private void transmit(ServerId to, Message message) {
-        addresses.of(to).ifPresent(at -> bound().send(at, Wire.encode(message)));
+        addresses
+                .of(to)
+                .ifPresent(at -> bound().send(at, Wire.encode(message), addresses.isListed(to)));
     }
 
     @Override

@@ -179,6 +179,11 @@ final class ServerAddresses implements AutoCloseable {
         return roster.find(server).map(this::reached).orElseGet(() -> unlistedAddresses.of(server));
     }
 
+    /** Tells whether the roster in force has a server. */
+    boolean isListed(ServerId server) {
+        return roster.find(server).isPresent();
+    }
+
     private Optional<InetSocketAddress> reached(Server server) {
         return Optional.ofNullable(found.get(server.host()))
                 .map(address -> new InetSocketAddress(address, server.port()));

@@ -98,10 +98,11 @@ final class DatagramSockets {
     /**
      * Sends a datagram. Returns false if the kernel has no room for it.
      *
+     * @param listed whether the roster has a server there. Only that gets a socket of its own
      * @throws java.nio.channels.UnsupportedAddressTypeException for the other version of IP
      */
-    boolean send(InetSocketAddress server, byte[] datagram) throws IOException {
-        if (ofServers.get(server) == null && shared.isOpen()) {
+    boolean send(InetSocketAddress server, byte[] datagram, boolean listed) throws IOException {
+        if (listed && ofServers.get(server) == null && shared.isOpen()) {
             expect(server);
         }
         return shared.send(buffer.clear().put(datagram).flip(), server) > 0;

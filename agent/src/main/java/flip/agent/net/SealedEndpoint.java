@@ -115,8 +115,13 @@ public final class SealedEndpoint implements AutoCloseable {
         return new SealedEndpoint(group, at, keys, payloadReceiver, transferTimeout);
     }
 
-    /** Seals and sends a payload. Only on the event loop. The array may be reused. */
-    public void send(InetSocketAddress to, byte[] payload) {
+    /**
+     * Seals and sends a payload. Only on the event loop. The array may be reused.
+     *
+     * @param listed whether the roster has a server at that address. Any other address may be that
+     *     of a stranger with a recorded packet, so the limits for strangers still hold for it
+     */
+    public void send(InetSocketAddress to, byte[] payload, boolean listed) {
         if (!loop.inEventLoop()) {
             throw new AssertionError("send was called on " + Thread.currentThread().getName());
         }
@@ -124,9 +129,8 @@ public final class SealedEndpoint implements AutoCloseable {
             counts.count(NetworkEvent.SEND_FAILED, to);
         } else if (payload.length > Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES) {
             outboundTransfers.send(to, sealer.seal(payload));
-
         } else {
-            sendDatagram(to, payload);
+            sendDatagram(to, payload, listed);
         }
     }
 
@@ -196,9 +200,9 @@ public final class SealedEndpoint implements AutoCloseable {
         outboundTransfers.close();
     }
 
-    private void sendDatagram(InetSocketAddress to, byte[] payload) {
+    private void sendDatagram(InetSocketAddress to, byte[] payload, boolean listed) {
         try {
-            if (udp.send(to, sealer.seal(payload))) {
+            if (udp.send(to, sealer.seal(payload), listed)) {
                 counts.count(NetworkEvent.DATAGRAM_SENT);
             } else {
                 counts.count(NetworkEvent.SEND_DROPPED, to);

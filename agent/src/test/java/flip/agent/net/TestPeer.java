@@ -100,12 +100,17 @@ final class TestPeer implements AutoCloseable {
 
     /** Sends on the event loop, and waits until the payload was handed over. */
     void send(InetSocketAddress to, byte[] payload) throws Exception {
-        group.submit(() -> endpoint.send(to, payload)).get(20, TimeUnit.SECONDS);
+        group.submit(() -> endpoint.send(to, payload, true)).get(20, TimeUnit.SECONDS);
+    }
+
+    void sendToUnlisted(InetSocketAddress to, byte[] payload) throws Exception {
+        group.submit(() -> endpoint.send(to, payload, false)).get(20, TimeUnit.SECONDS);
     }
 
     /** Sends to all addresses before the event loop does anything else. */
     void sendToAll(List<InetSocketAddress> all, byte[] payload) throws Exception {
-        group.submit(() -> all.forEach(to -> endpoint.send(to, payload))).get(20, TimeUnit.SECONDS);
+        group.submit(() -> all.forEach(to -> endpoint.send(to, payload, true)))
+                .get(20, TimeUnit.SECONDS);
     }
 
     /** Does something while the event loop reads nothing. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -306,6 +308,24 @@ class TransferTest {
         one.send(two.at(), new byte[50_000]);
 
         two.awaitReceived(1);
+    }
+
+    /** A stranger gets such an answer for a recorded ping of a removed server. */
+    @Test
+    void anAnswerToAnUnlistedAddressLeavesItUnderTheLimitForStrangers() throws Exception {
+        TestPeer two = peer(LONG);
+        try (DatagramSocket stranger = new DatagramSocket(TestPeer.address("127.0.0.2", 0))) {
+            two.sendToUnlisted((InetSocketAddress) stranger.getLocalSocketAddress(), new byte[1]);
+
+            TestPeer.patiently()
+                    .until(
+                            () -> {
+                                for (int number = 0; number < 400; number++) {
+                                    stranger.send(new DatagramPacket(new byte[1], 1, two.at()));
+                                }
+                                return two.count(NetworkEvent.FLOOD) > 0;
+                            });
+        }
     }
 
     @Test
