@@ -125,6 +125,8 @@ class ReportTest {
             "{key: 'hunter2'}",
             "{\"key\": 'hunter2', }",
             "{\"key\": \"hunter2",
+            "{\"key\": \"abc\"hunter2\"}",
+            "{\"keys\": [\"abc\"hunter2\", \"\"hunter2\"]}",
             "{\"Secret\" : \"\\\"hunter2\"}",
         };
         for (String spelling : spellings) {

@@ -21,6 +21,9 @@ final class SecretMask {
     private static final Pattern GENERATED =
             Pattern.compile("(?<![\\w-])(?=[\\w-]{0,42}[A-Z])[\\w-]{40,46}(?![\\w-])");
 
+    /** What follows the end of a text. A quote before anything else is a stray one within it. */
+    private static final Pattern AFTER_TEXT = Pattern.compile("[ \\t]{0,100}(?:[,}\\]\\r\\n]|$)");
+
     private SecretMask() {}
 
     /** Hides the generated keys in a sentence. */
@@ -67,7 +70,12 @@ final class SecretMask {
             char c = text.charAt(at);
             if (c == '\\') {
                 at++;
-            } else if (c == quote || c == '\n') {
+            } else if (c == '\n'
+                    || (c == quote
+                            && AFTER_TEXT
+                                    .matcher(text)
+                                    .region(at + 1, text.length())
+                                    .lookingAt())) {
                 return at;
             }
         }
