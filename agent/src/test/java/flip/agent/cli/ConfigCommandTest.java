@@ -132,6 +132,29 @@ class ConfigCommandTest {
     }
 
     @Test
+    void aServerWithTheNameOfThisHostDoesNotTakeItsPlace() throws Exception {
+        String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        String spare =
+                "\"servers\": {\"%s\": {\"ip\": \"192.0.2.1\", \"port\": 2, \"voter\": false}, ";
+        String inForce = SYSTEM.formatted("").replace("\"servers\": {", spare.formatted(host));
+
+        assertThat(run(inForce, "--save", "--yes")).isEqualTo(ExitCode.FAILED);
+
+        assertThat(said.toString()).contains("First add \"id\": \"a\"");
+    }
+
+    @Test
+    void noAnswerIsSavedFromASocketThatOthersCanReplace() throws Exception {
+        Files.setPosixFilePermissions(
+                file.resolveSibling(""), PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        assertThat(config(", \"retries\": 7", "--save")).isEqualTo(ExitCode.FAILED);
+
+        assertThat(said.toString()).contains("chmod go-w");
+        assertThat(file).hasContent(SYSTEM.formatted(""));
+    }
+
+    @Test
     void settingsOfOneServerAreNeverTakenFromAnAnswerAndTheOldFileIsPrivate() throws Exception {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 

@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import flip.agent.admin.StatusReport;
+import flip.agent.config.FileAccess;
 import flip.agent.script.OutputLines;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -183,6 +184,16 @@ public final class AdminClient {
                             + " runs as "
                             + agentUser
                             + ": do this as that user");
+        }
+        // The kernel names who opened a socket. That user may have handed it to another.
+        Optional<FileAccess> open = FileAccess.openPart(socket(), Path.of("/"));
+        if (open.isPresent() || !Files.exists(socket())) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "another user can replace "
+                            + socket()
+                            + open.map(it -> ": if the agent is yours, run `" + it.remedy() + "`")
+                                    .orElse(""));
         }
     }
 

@@ -12,6 +12,7 @@ import flip.agent.config.ConfigEdit;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.config.Settings;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.OutputLines;
 import flip.membership.protocol.ServerId;
@@ -87,6 +88,7 @@ final class ConfigCommand implements Callable<Integer> {
                     OutputLines.printableJson(
                             new ConfigEdit(old).clusterPartOf(report.configuration()).text());
             requireSameDataDir(old, text, report);
+            requireSameId(old, text, report);
             confirmPrograms(old, Answers.write(report.configuration()));
             Path real = file.toRealPath();
             before = real.resolveSibling(real.getFileName() + ".old");
@@ -129,11 +131,33 @@ final class ConfigCommand implements Callable<Integer> {
         }
     }
 
+    /** Without an id in the file, an agent takes the server with the name of its host. */
+    private static void requireSameId(String old, String text, ConfigReport report)
+            throws CommandFailed {
+        LocalIdSource atStart = LocalIdSource.of(Optional.empty());
+        Optional<ServerId> self = Optional.of(new ServerId(report.server()));
+        if (settings(old, report, atStart).map(Settings::self).equals(self)
+                && settings(text, report, atStart)
+                        .map(Settings::self)
+                        .filter(id -> !self.get().equals(id))
+                        .isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "cannot save: the agent would start as another server. First add \"id\": \"%s\" to %s"
+                            .formatted(report.server(), report.file()));
+        }
+    }
+
     private static Optional<Path> dataDir(String text, ConfigReport report) {
-        LocalIdSource self = new LocalIdSource.Named(report.server());
+        return settings(text, report, new LocalIdSource.Named(report.server()))
+                .map(Settings::dataDir);
+    }
+
+    private static Optional<Settings> settings(
+            String text, ConfigReport report, LocalIdSource self) {
         return ConfigurationFile.read(text, Path.of(report.file()), self, false)
                         instanceof ReadResult.Accepted accepted
-                ? Optional.of(accepted.settings().dataDir())
+                ? Optional.of(accepted.settings())
                 : Optional.empty();
     }
 
