@@ -10,6 +10,7 @@ import flip.agent.disk.DataDirRefused;
 import flip.agent.disk.SideFile;
 import flip.agent.host.Interfaces;
 import flip.agent.script.OfferedPrograms;
+import flip.agent.script.OutputLines;
 import flip.agent.script.ScriptFolders.Found;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
@@ -92,7 +93,7 @@ public record ThisHost(Settings settings, Function<Program, Found> programs) {
 
     /** Keeps a configuration for that command. */
     void keepForUndo(long revision, String text) throws DataDirRefused {
-        before(revision).write(new ConfigEdit(text).text());
+        before(revision).write(OutputLines.printableJson(new ConfigEdit(text).text()));
         SideFile.keepNewest(settings.dataDir(), "revision-*.json", MOST_UNDOS);
     }
 }
