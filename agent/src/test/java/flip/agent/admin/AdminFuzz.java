@@ -21,7 +21,7 @@ public final class AdminFuzz {
 
     private AdminFuzz() {}
 
-    private record Source() implements NoOrders {
+    private record Source() implements FakeAgent {
         @Override
         public StatusReport status() {
             return Reports.of(Health.DEGRADED);

@@ -32,7 +32,7 @@ class AdminServerTest {
 
     private final List<AdminServer> servers = new ArrayList<>();
 
-    private static final class Fixed implements NoOrders {
+    private static final class Fixed implements FakeAgent {
         private final Health health;
 
         Fixed(Health health) {

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import com.google.gson.JsonParser;
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.AdminSource;
-import flip.agent.admin.NoOrders;
-import flip.agent.admin.PastEvent;
-import flip.agent.admin.RecoveryReport;
+import flip.agent.admin.FakeAgent;
 import flip.agent.admin.Reports;
 import flip.agent.admin.StatusReport;
 import flip.agent.admin.StatusReport.Health;
@@ -317,35 +315,15 @@ class CommandsTest {
     }
 
     private static AdminSource source(Health health) {
-        return new NoOrders() {
+        return new FakeAgent() {
             @Override
             public StatusReport status() {
                 return Reports.of(health);
             }
 
             @Override
-            public String plan(List<String> down, List<String> up) {
-                throw new AssertionError("nobody asks for a plan here");
-            }
-
-            @Override
-            public List<PastEvent> events(long afterId) {
-                return List.of();
-            }
-
-            @Override
             public byte[] dump() {
                 return new byte[] {-1, 0, 1, -128};
-            }
-
-            @Override
-            public RecoveryReport recover(List<String> lost) {
-                throw new AssertionError("nobody says that anybody is lost here");
-            }
-
-            @Override
-            public RecoveryReport recovery() {
-                throw new AssertionError("nobody asks for that here");
             }
         };
     }

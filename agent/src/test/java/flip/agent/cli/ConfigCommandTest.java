@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.ConfigReport;
-import flip.agent.admin.NoOrders;
-import flip.agent.admin.PastEvent;
-import flip.agent.admin.RecoveryReport;
-import flip.agent.admin.StatusReport;
+import flip.agent.admin.FakeAgent;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigEdit;
 import java.io.IOException;
@@ -39,37 +36,7 @@ class ConfigCommandTest {
         file = Files.writeString(folder.resolve("flip.json"), SYSTEM.formatted(""));
     }
 
-    private record Agent(ConfigReport config) implements NoOrders {
-        @Override
-        public StatusReport status() {
-            throw new AssertionError("nobody asks for the status");
-        }
-
-        @Override
-        public String plan(List<String> down, List<String> up) {
-            throw new AssertionError("nobody asks for a plan");
-        }
-
-        @Override
-        public List<PastEvent> events(long afterId) {
-            return List.of();
-        }
-
-        @Override
-        public byte[] dump() {
-            throw new AssertionError("nobody asks for a dump");
-        }
-
-        @Override
-        public RecoveryReport recover(List<String> lost) {
-            throw new AssertionError("nobody recovers");
-        }
-
-        @Override
-        public RecoveryReport recovery() {
-            throw new AssertionError("nobody recovers");
-        }
-    }
+    private record Agent(ConfigReport config) implements FakeAgent {}
 
     /** Runs the command while the system has these further keys. Returns the exit code. */
     private int config(String keys, String... options) throws Exception {

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.admin.AdminServer;
 import flip.agent.admin.AdminSource;
-import flip.agent.admin.NoOrders;
-import flip.agent.admin.PastEvent;
+import flip.agent.admin.FakeAgent;
 import flip.agent.admin.RecoveryReport;
-import flip.agent.admin.StatusReport;
 import flip.agent.cli.common.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -43,27 +41,7 @@ class RecoverCommandTest {
      */
     private AdminSource agent(RecoveryReport... reports) {
         Queue<RecoveryReport> left = new ArrayDeque<>(List.of(reports));
-        return new NoOrders() {
-            @Override
-            public StatusReport status() {
-                throw new AssertionError("nobody asks for the status");
-            }
-
-            @Override
-            public String plan(List<String> down, List<String> up) {
-                throw new AssertionError("nobody asks for a plan");
-            }
-
-            @Override
-            public List<PastEvent> events(long afterId) {
-                return List.of();
-            }
-
-            @Override
-            public byte[] dump() {
-                throw new AssertionError("nobody asks for a dump");
-            }
-
+        return new FakeAgent() {
             @Override
             public RecoveryReport recover(List<String> lost) {
                 said.add(lost);

@@ -7,9 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import flip.agent.admin.AdminServer;
-import flip.agent.admin.NoOrders;
-import flip.agent.admin.PastEvent;
-import flip.agent.admin.RecoveryReport;
+import flip.agent.admin.FakeAgent;
 import flip.agent.admin.Reports;
 import flip.agent.admin.StatusReport;
 import flip.agent.admin.StatusReport.Health;
@@ -175,35 +173,10 @@ class DoctorCommandTest {
     }
 
     /** The agent of flip1, which does not reach flip2, and whose driver is gone. */
-    private static final class Agent implements NoOrders {
+    private static final class Agent implements FakeAgent {
         @Override
         public StatusReport status() {
             return Reports.of(Health.DEGRADED);
-        }
-
-        @Override
-        public String plan(List<String> down, List<String> up) {
-            throw new AssertionError("nobody asks for a plan here");
-        }
-
-        @Override
-        public List<PastEvent> events(long afterId) {
-            return List.of();
-        }
-
-        @Override
-        public byte[] dump() {
-            throw new AssertionError("nobody asks for a dump here");
-        }
-
-        @Override
-        public RecoveryReport recover(List<String> lost) {
-            throw new AssertionError("nobody says that anybody is lost here");
-        }
-
-        @Override
-        public RecoveryReport recovery() {
-            throw new AssertionError("nobody asks for that here");
         }
     }
 
