@@ -32,7 +32,10 @@ import java.util.stream.Stream;
 final class Crowd implements AutoCloseable {
     private static final int VOTERS = 5;
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(10);
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(200);
+
+    /** Each look at the status of 50 servers takes time from a voter that has none to spare. */
+    private static final Duration LOOK_PERIOD = Duration.ofSeconds(1);
+
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     /** As `flip validate` says it: of a voter first, then of another server. */
