@@ -139,7 +139,7 @@ class MutantControlsTest {
                                 "flip.membership.ConfigExchange",
                                 "!chosen && inForce.version() != proposal.base()",
                                 "false"),
-                        () -> SMALL.always(Fault.ORDERS, RECONFIGURE),
+                        () -> SMALL.always(Fault.ORDERS, RECONFIGURE).only(LOSS, JITTER),
                         60),
                 of(
                         "R14: a server without its state takes its old identity from others",
