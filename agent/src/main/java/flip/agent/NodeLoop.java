@@ -334,9 +334,8 @@ final class NodeLoop implements World {
 
     /** Without an address, a message is lost, as on any network. */
     private void transmit(ServerId to, Message message) {
-        addresses
-                .of(to)
-                .ifPresent(at -> bound().send(at, Wire.encode(message), addresses.isListed(to)));
+        boolean listed = addresses.isListed(to);
+        addresses.of(to).ifPresent(at -> bound().send(at, Wire.encode(message), listed));
     }
 
     @Override
