@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
@@ -42,8 +43,11 @@ public record SideFile(Path path) {
     public void makePrivate() throws DataDirRefused {
         Set<PosixFilePermission> mode = PosixFilePermissions.fromString(FileOps.PRIVATE);
         try {
-            if (!mode.containsAll(Files.getPosixFilePermissions(path))) {
-                Files.setPosixFilePermissions(path, mode);
+            PosixFileAttributeView view =
+                    Files.getFileAttributeView(
+                            path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            if (!mode.containsAll(view.readAttributes().permissions())) {
+                view.setPermissions(mode);
             }
         } catch (IOException e) {
             throw DataDirRefused.of("protect", path, e);

@@ -1,0 +1,29 @@
+package flip.agent.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files beside the state file. */
+class SideFileTest {
+    /** A user may put the link there after the file was read. */
+    @Test
+    void noModeIsChangedThroughALink(@TempDir Path folder) throws IOException {
+        Set<PosixFilePermission> mode = PosixFilePermissions.fromString("rw-r--r--");
+        Path victim =
+                Files.setPosixFilePermissions(Files.createFile(folder.resolve("victim")), mode);
+        SideFile keys = new SideFile(Files.createSymbolicLink(folder.resolve("keys"), victim));
+
+        assertThatThrownBy(keys::makePrivate).isInstanceOf(DataDirRefused.class);
+
+        assertThat(Files.getPosixFilePermissions(victim)).isEqualTo(mode);
+    }
+}
