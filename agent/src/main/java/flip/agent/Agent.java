@@ -189,9 +189,21 @@ final class Agent {
 
     /** Opens data_dir. Only a server that has run before may go on with an unsafe one. */
     private StateFile openDataDir() throws IOException {
+        requirePrivateDataDir();
+        StateFile file = StateFile.open(settings.dataDir());
+        try {
+            requirePrivateDataDir(); // Below /tmp, a user may have made it a moment before.
+            return file;
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    private void requirePrivateDataDir() throws IOException {
         Optional<FileAccess> open = FileAccess.openPart(settings.dataDir(), config);
         if (open.isPresent()
-                && !settings.unsafe().isEmpty()
+                && !settings.isTrial()
                 && StateFile.peek(settings.dataDir()) instanceof StateFileContent.Absent) {
             throw new IOException(
                     "cannot use data_dir: other users can change "
@@ -200,7 +212,6 @@ final class Agent {
                             + open.get().remedy()
                             + "`");
         }
-        return StateFile.open(settings.dataDir());
     }
 
     private int live(StateFile file, EventLoopGroup group, NodeServices nodeServices)

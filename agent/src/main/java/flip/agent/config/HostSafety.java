@@ -87,12 +87,15 @@ final class HostSafety {
 
     /** All problems of the file. A cluster on loopback is a trial: nothing is unsafe there. */
     ImmutableList<Problem> problems(List<Server> servers, Optional<String> bind) {
-        boolean trial =
-                servers.stream().map(Server::host).allMatch(HostSafety::isLoopback)
-                        && bind.stream().allMatch(HostSafety::isLoopback);
+        boolean trial = isTrial(servers, bind);
         return file.problems().all().stream()
                 .map(problem -> trial && problem.isUnsafe() ? problem.asWarning() : problem)
                 .collect(ImmutableList.toImmutableList());
+    }
+
+    static boolean isTrial(List<Server> servers, Optional<String> bind) {
+        return servers.stream().map(Server::host).allMatch(HostSafety::isLoopback)
+                && bind.stream().allMatch(HostSafety::isLoopback);
     }
 
     private static boolean isLoopback(String host) {

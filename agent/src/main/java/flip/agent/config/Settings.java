@@ -6,6 +6,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.event.Level;
 
 /**
@@ -42,5 +43,11 @@ public record Settings(
     /** Problems with which no new cluster forms, a line each. */
     public List<String> unsafe() {
         return warnings.stream().filter(Problem::isUnsafe).map(Problem::line).toList();
+    }
+
+    /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */
+    public boolean isTrial() {
+        return HostSafety.isTrial(
+                catalog.configuration().roster().servers(), Optional.of(bindHost));
     }
 }
