@@ -6,6 +6,7 @@ import io.netty.channel.nio.NioIoOps;
 import io.netty.channel.nio.NioSelectableChannelIoHandle;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -129,10 +130,7 @@ final class DatagramSockets {
     /** Gives a server a socket of its own. */
     private void expect(InetSocketAddress server) {
         try {
-            // Until it is connected, a new socket takes datagrams of others. So a trial comes
-            // first.
-            open(trial -> trial.bind(new InetSocketAddress(at.getAddress(), 0)).connect(server))
-                    .close();
+            requireRoute(server);
             DatagramChannel own =
                     open(
                             socket ->
@@ -149,6 +147,17 @@ final class DatagramSockets {
             var unused = ofServers.values().iterator();
             close(unused.next());
             unused.remove();
+        }
+    }
+
+    /** Until it is connected, a new socket takes datagrams of others. So a trial comes first. */
+    private void requireRoute(InetSocketAddress server) throws IOException {
+        try {
+            open(trial -> trial.bind(new InetSocketAddress(at.getAddress(), 0)).connect(server))
+                    .close();
+        } catch (BindException e) {
+            // A user may have taken all free ports. The socket itself needs none of them.
+            log.debug("no port for a trial of the route to {}: {}", server, e.toString());
         }
     }
 

@@ -2,6 +2,7 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -128,6 +129,23 @@ class SecurityTest {
         awaitLine(agent, "cannot use data_dir.*owner 0, mode 777.*chmod go-w");
         assertThat(exitCode(agent)).isEqualTo(1);
         assertThat(victim).hasContent("precious");
+    }
+
+    /** The only port that the kernel would hand out is the agent's own. */
+    @Test
+    void serversGetSocketsOfTheirOwnOnAHostWithoutAFreePort() {
+        int port = scene.documented(Timings.SHORT).server("flip").get("port").getAsInt();
+
+        scene.agents()
+                .startAfter(
+                        "flip",
+                        "echo %d %d >/proc/sys/net/ipv4/ip_local_port_range".formatted(port, port));
+
+        await().atMost(Scene.PATIENCE)
+                .untilAsserted(
+                        () ->
+                                assertThat(scene.host("flip").namespace().run("ss", "-Hun").lines())
+                                        .hasSize(2));
     }
 
     @Test
