@@ -85,7 +85,7 @@ class ConfigCommandTest {
     }
 
     @Test
-    void anotherServerOnThisAddressDoesNotMoveTheDataDir() throws Exception {
+    void anotherServerOnThisAddressChangesNeitherDataDirNorId() throws Exception {
         String spare =
                 "\"servers\": {\"b\": {\"ip\": \"127.0.0.1\", \"port\": 2, \"voter\": false}, ";
         String inForce = SYSTEM.formatted("").replace("\"servers\": {", spare);
@@ -95,6 +95,10 @@ class ConfigCommandTest {
 
         Files.writeString(
                 file, SYSTEM.formatted("").replaceFirst("\\{", "{\"data_dir\": \"data\", "));
+        assertThat(run(inForce, "--save")).isEqualTo(ExitCode.FAILED);
+        assertThat(said.toString()).contains("First add \"id\"");
+
+        Files.writeString(file, Files.readString(file).replaceFirst("\\{", "{\"id\": \"a\", "));
         assertThat(run(inForce, "--save")).isZero();
     }
 

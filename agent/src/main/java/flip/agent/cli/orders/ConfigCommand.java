@@ -131,19 +131,19 @@ final class ConfigCommand implements Callable<Integer> {
         }
     }
 
-    /** Without an id in the file, an agent takes the server with the name of its host. */
+    /**
+     * Without an id in the file, an agent takes the server with the name or the address of its
+     * host.
+     */
     private static void requireSameId(String old, String text, ConfigReport report)
             throws CommandFailed {
         LocalIdSource atStart = LocalIdSource.of(Optional.empty());
         Optional<ServerId> self = Optional.of(new ServerId(report.server()));
         if (settings(old, report, atStart).map(Settings::self).equals(self)
-                && settings(text, report, atStart)
-                        .map(Settings::self)
-                        .filter(id -> !self.get().equals(id))
-                        .isPresent()) {
+                && !settings(text, report, atStart).map(Settings::self).equals(self)) {
             throw new CommandFailed(
                     ExitCode.FAILED,
-                    "cannot save: the agent would start as another server. First add \"id\": \"%s\" to %s"
+                    "cannot save: the agent would no longer find out which server it is. First add \"id\": \"%s\" to %s"
                             .formatted(report.server(), report.file()));
         }
     }
