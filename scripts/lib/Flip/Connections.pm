@@ -22,20 +22,23 @@ sub new {
     return $self;
 }
 
-# Resets as many connections as the time allows. Old kernels cannot reset any; clients then time out.
+# Resets as many connections as the time allows, but the first ones even on a host that is too busy for that.
+# Old kernels cannot reset any; clients then time out.
 sub reset_all {
     my ($self, $milliseconds, @places) = @_;
     my $until = Flip::Clock::now() + $milliseconds;
-    my $datagrams;
+    my ($datagrams, $begun);
+    my $in_time = sub { !$begun || Flip::Clock::now() < $until };
     my $reset = sub {
         my ($family, @connections) = @_;
         my $done = 0;
-        while (@connections && Flip::Clock::now() < $until) {
+        while (@connections && $in_time->()) {
+            $begun = 1;
             my @now = splice @connections, 0, MOST_AT_ONCE;
             $done += grep { !$_ } $self->{reset}->ask(map { [RESET, 0, pack('C C C C L a48', $family, TCP, 0, 0, STATES, $_)] } @now);
         }
         $datagrams++ if $done;
-        return Flip::Clock::now() < $until;
+        return $in_time->();
     };
     eval {
         while (my @some = splice @places, 0, MOST_CONDITIONS) {

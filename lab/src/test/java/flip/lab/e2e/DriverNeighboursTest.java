@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,8 +85,17 @@ class DriverNeighboursTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"192.168.0.1", "fd00:90::1"})
-    void aClientIsResetWhenTheAgentDies(String address) throws IOException {
-        SpokenDriver driver = scene.driver();
+    @Timeout(60)
+    void aClientIsResetWhenTheAgentDiesOnABusyHost(String address) throws IOException {
+        SpokenDriver driver =
+                scene.start(
+                        scene.changed(
+                                "my $of = \\&Flip::Connections::of;",
+                                "*Flip::Connections::of = sub {",
+                                "    select undef, undef, undef, 0.02;",
+                                "    return $of->(@_);",
+                                "};"));
+        assertThat(driver.next()).startsWith("hello ");
         assertThat(driver.ask("alive ip %s %s".formatted(address, ON_ETH0))).isEqualTo("ok");
         InetSocketAddress at = new InetSocketAddress(address, PORT);
         // On all addresses of both families, so that one of IPv4 is an IPv4 address written as
