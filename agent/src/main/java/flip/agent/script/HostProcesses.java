@@ -1,6 +1,7 @@
 package flip.agent.script;
 
 import com.google.common.collect.Lists;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +9,13 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,6 +39,12 @@ final class HostProcesses {
      */
     private static final int LONGEST_BYTES = 512 * 1024;
 
+    /**
+     * Longest wait for the processes of other users. One that hangs on a file system blocks each
+     * read of its environment, and any user can arrange that.
+     */
+    private static final Duration FOREIGN_TIMEOUT = Duration.ofMillis(200);
+
     /** Some kernels do not offer this file. */
     private static final boolean HAS_CHILDREN =
             Files.isReadable(ALL.resolve("thread-self").resolve("children"));
@@ -51,7 +60,7 @@ final class HostProcesses {
 
     /** Reads the processes of this host from {@code /proc}. */
     HostProcesses() {
-        this(HostProcesses::read);
+        this(new Search(ALL, owner(ALL.resolve("self"))));
     }
 
     HostProcesses(Supplier<Map<String, List<ProcessHandle>>> looking) {
@@ -81,27 +90,68 @@ final class HostProcesses {
         return latest;
     }
 
-    private static Map<String, List<ProcessHandle>> read() {
-        Map<String, List<ProcessHandle>> marked = new HashMap<>();
-        Optional<Object> own = owner(ALL.resolve("self"));
-        long foreignBytes = 0;
-        // The newest first, as far as their numbers tell.
-        for (Path each : Lists.reverse(numbered(ALL))) {
-            boolean foreign = !owner(each).equals(own);
-            String environment =
-                    foreign && foreignBytes >= LONGEST_BYTES ? "" : text(each.resolve("environ"));
-            foreignBytes += foreign ? environment.length() : 0;
+    /** Search for marks. Only one thread at a time uses it. */
+    static final class Search implements Supplier<Map<String, List<ProcessHandle>>> {
+        private final Path all;
+        private final Optional<Object> own;
+
+        /** Reads the processes of other users. It may wait for ever. */
+        private Thread reader = new Thread();
+
+        Search(Path all, Optional<Object> own) {
+            this.all = all;
+            this.own = own;
+        }
+
+        @Override
+        public Map<String, List<ProcessHandle>> get() {
+            Map<String, List<ProcessHandle>> marked = new ConcurrentHashMap<>();
+            List<Path> foreign = new ArrayList<>();
+            // The newest first, as far as their numbers tell.
+            for (Path each : Lists.reverse(numbered(all))) {
+                if (owner(each).equals(own)) {
+                    note(each, marked);
+                } else {
+                    foreign.add(each);
+                }
+            }
+            if (!foreign.isEmpty() && !reader.isAlive()) {
+                readForeign(foreign, marked);
+            }
+            return Map.copyOf(marked);
+        }
+
+        private void readForeign(List<Path> foreign, Map<String, List<ProcessHandle>> marked) {
+            Runnable reading =
+                    () -> {
+                        long bytes = 0;
+                        for (int at = 0; at < foreign.size() && bytes < LONGEST_BYTES; at++) {
+                            bytes += note(foreign.get(at), marked);
+                        }
+                    };
+            reader = new Thread(reading, "flip-processes");
+            reader.setDaemon(true);
+            try {
+                reader.start();
+            } catch (OutOfMemoryError noThread) {
+                reading.run(); // A release goes on when the host has no thread to spare.
+            }
+            Uninterruptibles.joinUninterruptibly(reader, FOREIGN_TIMEOUT);
+        }
+
+        /** Notes the mark of a process, if it has one. Returns the length of its environment. */
+        private static int note(Path process, Map<String, List<ProcessHandle>> marked) {
+            String environment = text(process.resolve("environ"));
             Matcher mark = MARK.matcher(environment);
             if (environment.contains(VARIABLE) && mark.find()) {
-                handle(each)
+                handle(process)
                         .ifPresent(
-                                process ->
-                                        marked.computeIfAbsent(
-                                                        mark.group(1), its -> new ArrayList<>())
-                                                .add(process));
+                                marked.computeIfAbsent(
+                                                mark.group(1), its -> new CopyOnWriteArrayList<>())
+                                        ::add);
             }
+            return environment.length();
         }
-        return marked;
     }
 
     /**

@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 class HostProcessesTest {
     private static final ProcessHandle SELF = ProcessHandle.current();
@@ -116,5 +121,19 @@ class HostProcessesTest {
         } finally {
             all.forEach(Process::destroy);
         }
+    }
+
+    /** The environment of such a process blocks its reader, as a pipe does. */
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aProcessOfAnotherUserThatHangsHoldsNoSearchUp(@TempDir Path all) throws Exception {
+        Path pipe = Files.createDirectory(all.resolve("1")).resolve("environ");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        HostProcesses processes = new HostProcesses(new HostProcesses.Search(all, Optional.of(-1)));
+
+        assertThat(processes.marked("one")).isEmpty();
+        assertThat(processes.marked("two")).isEmpty();
+
+        Files.writeString(pipe, ""); // Ends the read. Without a reader, this would wait.
     }
 }
