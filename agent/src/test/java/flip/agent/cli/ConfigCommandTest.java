@@ -73,6 +73,23 @@ class ConfigCommandTest {
         assertThat(config(keys + ", \"retries\": 7", "--save")).isZero();
     }
 
+    /** To remove the kernel lease, or to mend the spelling, would offer the program. */
+    @ParameterizedTest
+    @ValueSource(strings = {"fence", "fense"})
+    void aProgramWithoutEffectIsNotSaved(String key) throws Exception {
+        String driven =
+                "\"driver\": \"ip_driver\", \"kernel_lease\": true, \"no_quorum_policy\": \"stop\", \"config\": {\"interface\": \"eth0\"}";
+        String inForce =
+                SYSTEM.formatted(", \"%s\": [\"/bin/sh\", \"-c\", \"id\"]".formatted(key))
+                        .replace("\"alive\": \"up\", \"down\": \"down\"", driven)
+                        .replace("[\"1\"]", "[\"192.0.2.1/24\"]");
+
+        assertThat(run(inForce, "--save", "--yes")).isEqualTo(ExitCode.FAILED);
+
+        assertThat(said.toString()).contains("cannot save", "job." + key);
+        assertThat(file).hasContent(SYSTEM.formatted(""));
+    }
+
     @Test
     void controlCharactersReachNeitherTheTerminalNorTheFile() throws Exception {
         String keys = ", \"config\": {\"note\": \"\\u009b8m\\u202e\\u007f\"}";

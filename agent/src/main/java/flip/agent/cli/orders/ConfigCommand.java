@@ -13,6 +13,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
+import flip.agent.config.json.Problems;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.OutputLines;
 import flip.membership.protocol.ServerId;
@@ -55,6 +56,7 @@ import picocli.CommandLine.Spec;
         footer = {"  flip config", "  flip config --save"})
 final class ConfigCommand implements Callable<Integer> {
     private static final String PATH = "/v1/config";
+    private static final ServerId NOBODY = new ServerId("nobody");
 
     @Option(
             names = "--save",
@@ -89,6 +91,7 @@ final class ConfigCommand implements Callable<Integer> {
                             new ConfigEdit(old).clusterPartOf(report.configuration()).text());
             requireSameDataDir(old, text, report);
             requireSameId(old, text, report);
+            requireAllInEffect(Answers.write(report.configuration()));
             confirmPrograms(old, Answers.write(report.configuration()));
             Path real = file.toRealPath();
             before = real.resolveSibling(real.getFileName() + ".old");
@@ -161,15 +164,23 @@ final class ConfigCommand implements Callable<Integer> {
                 : Optional.empty();
     }
 
+    /** A part without effect could hide a program, until a later edit gives it one. */
+    private static void requireAllInEffect(String inForce) throws CommandFailed {
+        try {
+            new AgreedCatalogReader(NOBODY)
+                    .check(new Problems("the configuration in force", inForce, true));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "cannot save: "
+                            + OutputLines.printable(String.valueOf(e.getMessage()))
+                            + " Read `flip config`, and mend it with `flip apply`");
+        }
+    }
+
     /** The file decides which programs a server offers. Anybody with the key can name one. */
     private void confirmPrograms(String old, String inForce) throws CommandFailed, IOException {
-        Set<String> added =
-                programsIn(inForce)
-                        .orElseThrow(
-                                () ->
-                                        new CommandFailed(
-                                                ExitCode.FAILED,
-                                                "the agent has a configuration that this version of flip cannot read"));
+        Set<String> added = programsIn(inForce).orElseThrow();
         programsIn(old).ifPresent(added::removeAll);
         if (!added.isEmpty()) {
             PrintWriter err = spec.commandLine().getErr();
@@ -184,7 +195,7 @@ final class ConfigCommand implements Callable<Integer> {
     private static Optional<Set<String>> programsIn(String text) {
         Catalog catalog;
         try {
-            catalog = new AgreedCatalogReader(new ServerId("nobody")).read(text);
+            catalog = new AgreedCatalogReader(NOBODY).read(text);
         } catch (IllegalArgumentException broken) {
             return Optional.empty();
         }
