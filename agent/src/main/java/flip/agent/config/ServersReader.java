@@ -73,6 +73,13 @@ final class ServersReader {
     }
 
     private Optional<ServerId> id(Json.Member member) {
+        if (member.key().startsWith("-")) { // A fence would take its argument for an option.
+            problems.error(
+                    member.position(),
+                    "a server's id " + NameSyntax.fault(member.key()),
+                    "Rename it.");
+            return Optional.empty();
+        }
         try {
             return Optional.of(new ServerId(member.key()));
         } catch (IllegalArgumentException e) {

@@ -138,6 +138,12 @@ class ReportTest {
     }
 
     @Test
+    void noIdOfAServerLooksLikeAnOption() {
+        assertThat(Fixtures.problems(Fixtures.documented().replace("\"flip2\"", "\"--output=x\"")))
+                .contains("a server's id must not begin with a hyphen");
+    }
+
+    @Test
     void settingsDoNotPrintTheKey() {
         String text = Fixtures.documented().replace("\"secret\"", "\"hunter2 and 2 more\"");
 
