@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ImmutableList;
 import flip.agent.admin.OrderAnswer;
 import flip.agent.admin.OrderRequest;
+import flip.agent.admin.ShellWords;
 import flip.agent.config.SharedSecrets;
 import flip.agent.net.KeyRing;
 import flip.membership.protocol.Message;
@@ -144,10 +145,12 @@ class UnusualOrdersTest {
 
     @Test
     void noSuggestedCommandHasANameThatLooksLikeAnOption() {
-        assertThat(
-                        cluster.order(
-                                        "'command': 'server add', 'server': '--json', 'address': '127.0.0.1:4'")
-                                .undo())
+        assertThatThrownBy(
+                        () ->
+                                cluster.order(
+                                        "'command': 'server add', 'server': '--json', 'address': '127.0.0.1:4'"))
+                .hasMessageContaining("must not begin with a hyphen");
+        assertThat(ShellWords.flip("server", "remove", "--json"))
                 .isEqualTo("flip server remove -- --json");
     }
 
