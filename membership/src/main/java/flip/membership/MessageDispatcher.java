@@ -116,7 +116,7 @@ final class MessageDispatcher {
         } else if (body instanceof Message.Contacts contacts) {
             effects.note(new Notice.ContactsHeard(contacts.text()));
         } else if (body instanceof Message.RecoveryAsked asked) {
-            recoveryProtocol.asked(now, from, asked, effects);
+            recoveryProtocol.asked(now, header, asked, effects);
         } else if (body instanceof Message.RecoveryAnswered answered) {
             recoveryProtocol.answered(now, from, answered, effects);
         } else if (self.isVoter(from, header.identity())) {

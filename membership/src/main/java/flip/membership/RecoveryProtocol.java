@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -281,7 +282,8 @@ final class RecoveryProtocol {
     }
 
     /** Takes the order from another server. */
-    void asked(Moment now, ServerId from, Message.RecoveryAsked question, Effects effects) {
+    void asked(Moment now, Header header, Message.RecoveryAsked question, Effects effects) {
+        ServerId from = header.sender();
         RecoveryOrder asked = question.recovery();
         boolean same = file().configVersion().equals(question.configVersion());
         boolean followsAlready =
@@ -292,12 +294,25 @@ final class RecoveryProtocol {
             refusal = Optional.of(differsFrom(from));
         }
         if (refusal.isEmpty() && question.ordered() && !followsAlready) {
+            if (isLate(now, header)) {
+                return; // The sender repeats an order that still stands.
+            }
             follow(asked.atLeast(epoch(), self.longestBinding()));
         }
         effects.send(
                 from,
                 new Message.RecoveryAnswered(
                         Wire.digest(asked), question.ordered(), refusal.orElse("")));
+    }
+
+    /**
+     * Returns whether a message may have been kept back. Its order may have been given up since,
+     * and its lost voters may be back (I3). A message is younger than the one that it echoes.
+     */
+    private boolean isLate(Moment now, Header header) {
+        Moment echoed = self.sequenceNumbers().sentAt(header.echo());
+        return echoed.equals(Moment.NEVER)
+                || now.isAfter(echoed.plus(self.longestBinding().multipliedBy(2)));
     }
 
     private String differsFrom(ServerId other) {

@@ -2,6 +2,7 @@ package flip.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.membership.protocol.Message;
 import flip.membership.protocol.View;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,24 @@ final class RecoveryTest {
         assertThat(cluster.get("b").view()).isEqualTo(cluster.get("a").view());
         assertThat(cluster.noticesWith("a new cluster was formed without them")).hasSize(2);
         assertThat(cluster.noticesWith("starts anew")).hasSize(3);
+    }
+
+    /** A stranger may keep the order back until the next partition. */
+    @Test
+    void anOrderThatArrivesLongAfterItWasGivenUpIsNotFollowed() {
+        Conversation cluster = formed("a", "b", "c", "d", "e");
+        cluster.crash("c", "d", "e").runFor(SECOND);
+        cluster.hold(
+                it ->
+                        it.message().body() instanceof Message.RecoveryAsked asked
+                                && asked.ordered());
+        cluster.recover("a", "c", "d", "e");
+        cluster.runFor(SECOND.multipliedBy(2));
+        assertThat(cluster.noticesWith("b did not answer")).isNotEmpty();
+
+        cluster.release().runFor(SECOND);
+
+        assertThat(cluster.noticesWith("starts anew")).isEmpty();
     }
 
     @Test
