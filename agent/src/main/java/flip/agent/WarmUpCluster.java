@@ -7,6 +7,7 @@ import flip.agent.net.Opener;
 import flip.agent.net.Sealer;
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -32,11 +33,13 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cluster of three servers in memory, in which one leaves or crashes again and again. Takeovers are
+ * Cluster of three servers in memory, in which one fails a check, crashes and leaves. Takeovers are
  * rare, and Java loads and links code when it first runs. So this cluster runs that code before the
  * first real takeover. It has no clock, socket, disk or script, and does not reach the node of this
  * server.
@@ -119,23 +122,37 @@ final class WarmUpCluster {
     private int played(int moves) {
         players.values().forEach(Player::start);
         awaitAllUp();
-        Player leaver = players.firstEntry().getValue();
-        Player other = players.lastEntry().getValue();
+        List<Consumer<Player>> faults = List.of(this::failCheck, this::crash, this::leave);
         int done = 0;
         while (done < moves && !isOver()) {
-            if (done % 3 == 1) {
-                leaver.node = Optional.empty(); // A crash.
-            } else {
-                leaver.happens(new Event.Leave());
-            }
-            while ((leaver.node.isPresent() || other.seesUp(leaver.id)) && !isOver()) {
-                step();
-            }
-            leaver.start();
-            awaitAllUp();
-            done += leaver.isUp() ? 1 : 0;
+            faults.get(done % faults.size()).accept(players.firstEntry().getValue());
+            done += isOver() ? 0 : 1;
         }
         return done;
+    }
+
+    private void failCheck(Player owner) {
+        owner.check(Fitness.FALLING);
+        owner.check(Fitness.UNFIT);
+        await(() -> !owner.holds());
+        owner.check(Fitness.FIT);
+        await(owner::holds);
+    }
+
+    private void crash(Player owner) {
+        owner.node = Optional.empty();
+        restart(owner);
+    }
+
+    private void leave(Player owner) {
+        owner.happens(new Event.Leave());
+        restart(owner);
+    }
+
+    private void restart(Player owner) {
+        await(() -> owner.node.isEmpty() && !players.lastEntry().getValue().seesUp(owner.id));
+        owner.start();
+        awaitAllUp();
     }
 
     private boolean isOver() {
@@ -143,7 +160,11 @@ final class WarmUpCluster {
     }
 
     private void awaitAllUp() {
-        while (!players.values().stream().allMatch(Player::isUp) && !isOver()) {
+        await(() -> players.values().stream().allMatch(Player::isUp));
+    }
+
+    private void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean() && !isOver()) {
             step();
         }
     }
@@ -199,6 +220,15 @@ final class WarmUpCluster {
 
         void happens(Event event) {
             next.add(() -> node.ifPresent(present -> present.step(now, event, this)));
+        }
+
+        void check(Fitness fitness) {
+            happens(new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up"));
+            await(() -> node.orElseThrow().view().fitness(id, "s") == fitness);
+        }
+
+        boolean holds() {
+            return node.filter(Node::isAnythingHeld).isPresent();
         }
 
         boolean isUp() {
