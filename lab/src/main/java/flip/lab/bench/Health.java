@@ -26,7 +26,7 @@ public final class Health {
         gateway every second, with `fall` 2. nginx has 1 s to answer, and the gateway 200 ms. keepalived has `track_script` with
         curl and ping, and `track_interface`.
 
-        Each fault is the first of a cluster that has stood for 4 s, and comes at a random moment. The time runs from the fault
+        Each fault is the first of a cluster that has stood for 12 s, and comes at a random moment. The time runs from the fault
         until a client with a warm neighbour cache has an answer from the other nginx.""";
 
     private static final String USAGE =
@@ -38,7 +38,9 @@ public final class Health {
         """;
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration STANDS = Duration.ofSeconds(4);
+
+    /** Long enough for the warm-up of the agents, which would else compete for the processors. */
+    private static final Duration STANDS = Duration.ofSeconds(12);
 
     private Health() {}
 
