@@ -241,9 +241,13 @@ final class RecoveryProtocol {
     }
 
     private void failed(String reason, Effects effects) {
-        outcome = "refused: " + reason;
+        String words =
+                phase == Phase.ORDERING
+                        ? reason + ". Other voters were told already, and may have followed"
+                        : reason;
+        outcome = "refused: " + words;
         phase = Phase.IDLE;
-        effects.warn("a recovery order is refused: " + reason);
+        effects.warn("a recovery order is refused: " + words);
     }
 
     private void advance(Moment now, Effects effects) {

@@ -80,6 +80,22 @@ final class RecoveryTest {
     }
 
     @Test
+    void anOrderThatIsGivenUpAfterItWasSentSaysThatVotersMayHaveFollowed() {
+        Conversation cluster = formed("a", "b", "c", "d", "e");
+        cluster.crash("c", "d", "e").runFor(SECOND);
+        cluster.hold(
+                it ->
+                        it.message().body() instanceof Message.RecoveryAnswered answer
+                                && answer.ordered());
+
+        cluster.recover("a", "c", "d", "e");
+        cluster.runFor(SECOND.multipliedBy(2));
+
+        assertThat(cluster.noticesWith("starts anew")).hasSize(1);
+        assertThat(cluster.noticesWith("may have followed")).hasSize(1);
+    }
+
+    @Test
     void allSurvivorsFollowTheOrder() {
         Conversation cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("c", "d", "e").runFor(SECOND);
