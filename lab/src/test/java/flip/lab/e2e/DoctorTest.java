@@ -67,6 +67,16 @@ class DoctorTest {
     }
 
     @Test
+    void aPathMtuThatStrangersCanLowerIsNamedUntilItHasALimit() {
+        scene.documented(Timings.SHORT);
+
+        assertThat(doctor("flip1", "true", 0))
+                .anyMatch(line -> line.matches("warn +path MTU .* 552.*min_pmtu=1280.*"));
+        assertThat(doctor("flip1", "echo 1280 >/proc/sys/net/ipv4/route/min_pmtu", 0))
+                .anyMatch(line -> line.matches("ok +path MTU .*"));
+    }
+
+    @Test
     void aMachineThatHasAnAddressAlreadyIsNamed() {
         scene.documented(Timings.SHORT);
         Netns other = scene.host("flip2").namespace();

@@ -115,6 +115,9 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.addAll(NeighboursCheck.findings(systems));
         }
         findings.addAll(new MembersCheck(settings, agent).findings());
+        if (!settings.isTrial()) {
+            findings.addAll(MtuCheck.findings());
+        }
         findings.add(
                 new DiskCheck(
                                 settings.dataDir(),
