@@ -19,6 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Processes of this host, by parent and by the mark of their run. A search for a mark reads the
@@ -48,6 +50,8 @@ final class HostProcesses {
     /** Some kernels do not offer this file. */
     private static final boolean HAS_CHILDREN =
             Files.isReadable(ALL.resolve("thread-self").resolve("children"));
+
+    private static final Logger log = LoggerFactory.getLogger(HostProcesses.class);
 
     /** Result of one search, and its number. */
     private record Look(long number, Map<String, List<ProcessHandle>> marked) {}
@@ -137,6 +141,12 @@ final class HostProcesses {
                 reading.run(); // A release goes on when the host has no thread to spare.
             }
             Uninterruptibles.joinUninterruptibly(reader, FOREIGN_TIMEOUT);
+            if (reader.isAlive()) {
+                log.warn(
+                        "the processes of other users cannot be read within {} ms: one may hang."
+                                + " Children of scripts that run as another user may be missed",
+                        FOREIGN_TIMEOUT.toMillis());
+            }
         }
 
         /** Notes the mark of a process, if it has one. Returns the length of its environment. */
