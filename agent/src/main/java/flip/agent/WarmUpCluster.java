@@ -294,8 +294,8 @@ final class WarmUpCluster {
 
         @Override
         public void tell(Notice notice) {
-            // For the log and the recorder. The first text of each record takes milliseconds.
-            String unused = NoticeLog.sentence(notice) + notice;
+            // For the log. The first text of each kind takes milliseconds.
+            String unused = NoticeLog.sentence(notice);
         }
 
         @Override

@@ -98,7 +98,8 @@ record WorldCall(Method method, List<Object> arguments) {
         if (argument instanceof LastWillMessages will) {
             return will.driver() + " " + Maps.transformValues(will.messages(), WorldCall::brief);
         }
-        String text = argument.toString().replace('\n', ' ');
+        // A record's own text is slow: Java generates its code at the first call, in a failover.
+        String text = shown(argument).replace('\n', ' ');
         return text.length() <= LONGEST
                 ? text
                 : text.substring(0, LONGEST) + "... " + sum(text.getBytes(StandardCharsets.UTF_8));

@@ -159,9 +159,9 @@ class ReplayTest {
 
         assertRefused(
                 dump,
-                "flip-dump 2",
+                "flip-dump 3",
                 "flip-dump 1",
-                "begins with \"flip-dump 1\", and not with \"flip-dump 2\"");
+                "begins with \"flip-dump 1\", and not with \"flip-dump 3\"");
         assertRefused(dump, "ticked", "stopped", "at line 3: unknown event stopped");
         assertRefused(dump, "end " + SOME_STEPS, "end 1", "60 steps, and then \"end 1\"");
         assertRefused(dump, "end " + SOME_STEPS + "\n", "", "is cut off after line");
