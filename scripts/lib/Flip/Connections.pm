@@ -2,6 +2,7 @@
 package Flip::Connections;
 use strict;
 use warnings;
+use POSIX ();
 use Flip::Netlink;
 use Flip::Clock;
 
@@ -12,14 +13,41 @@ use constant {
     STATES => 0xfff & ~(1 << 10 | 1 << 7 | 1 << 6 | 1 << 3),
     FROM_HOST => 7, JUMP => 1,
     MOST_CONDITIONS => 500, MOST_AT_ONCE => 100,
+    PATIENCE => 0.1, # Seconds for the child that resets. A busy host needs some of that to run it at all.
 };
 
-# Also makes the kernel load its modules, so that the first release does not wait for them.
+# Children that were killed, and may still hang in the kernel.
+my @unended;
+
 sub new {
     my ($class) = @_;
-    my $self = bless {list => Flip::Netlink->new(Flip::Netlink::SOCK_DIAG), reset => Flip::Netlink->new(Flip::Netlink::SOCK_DIAG)}, $class;
-    eval { $self->of(AF_INET, sub { 1 }, Flip::Place->found(4, "\0\0\0\0", 32, 0)) };
-    return $self;
+    return bless {list => Flip::Netlink->new(Flip::Netlink::SOCK_DIAG), reset => Flip::Netlink->new(Flip::Netlink::SOCK_DIAG)}, $class;
+}
+
+# Makes the kernel load its modules, so that the first release does not wait for them.
+sub prepare {
+    eval { Flip::Connections->new->of(AF_INET, sub { 1 }, Flip::Place->found(4, "\0\0\0\0", 32, 0)) };
+}
+
+# Runs `reset_all` in a child, and waits for a short time only. A reset needs the lock of the socket. Any user can hold that lock,
+# and not even KILL ends the wait for it. Without a child, no connection is reset.
+sub reset_in_child {
+    my ($milliseconds, @places) = @_;
+    @unended = grep { waitpid($_, POSIX::WNOHANG()) == 0 } @unended;
+    pipe my $ended, my $running or return;
+    my $child = fork // return;
+    if (!$child) {
+        # A child that hangs must not keep the driver's lock, or its pipes to the agent.
+        opendir my $files, '/proc/self/fd' or POSIX::_exit(1);
+        POSIX::close($_) for grep { /^\d+$/ && $_ != fileno $running } readdir $files;
+        eval { Flip::Connections->new->reset_all($milliseconds, @places) };
+        POSIX::_exit(0);
+    }
+    close $running;
+    vec(my $reads = '', fileno $ended, 1) = 1;
+    return waitpid $child, 0 if select($reads, undef, undef, PATIENCE) > 0;
+    kill KILL => $child;
+    push @unended, $child;
 }
 
 # Resets as many connections as the time allows, but the first ones even on a host that is too busy for that.

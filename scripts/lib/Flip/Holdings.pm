@@ -18,7 +18,7 @@ sub new {
     my $filter = eval { Flip::Nftables->new($tag) };
     my $no_filter = $@;
     return bless {
-        addresses => Flip::Addresses->new, connections => eval { Flip::Connections->new },
+        addresses => Flip::Addresses->new,
         announcements => Flip::Announcements->new(Flip::Announcements::AFTER_A_TAKE),
         filter => $filter, no_filter => $no_filter, leaving => undef, kernel_lease => 0, tables => 0,
         held => {}, owner => {}, leases => {}, until => {},
@@ -29,6 +29,7 @@ sub new {
 sub prepare {
     my ($self) = @_;
     $self->{addresses}->listen(Flip::Addresses::OF_LINKS);
+    Flip::Connections::prepare();
     my $filter = $self->{filter} // return "this kernel has no nftables: $self->{no_filter}";
     for my $table ($filter->tables) {
         my ($family, $name) = @$table;
@@ -159,7 +160,7 @@ sub release {
     return unless @places;
     $self->{announcements}->end(@places);
     $self->drop(@places) if $self->{leaving};
-    $self->{connections}->reset_all(LONGEST_RESET, @places) if $self->{connections};
+    Flip::Connections::reset_in_child(LONGEST_RESET, @places);
     my @wrong = $self->{addresses}->remove(@places);
     for my $place (map { $wrong[$_] eq '' ? $places[$_] : () } 0 .. $#places) {
         my $name = $self->{owner}{$place->key} // next;

@@ -14,6 +14,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,6 +124,28 @@ class DriverNeighboursTest {
                     .hasMessage("Connection reset");
         }
         assertThat(driver.exitCode()).isZero();
+    }
+
+    /** A reset waits for the lock of the socket, and any user can hold that. */
+    @Test
+    void aResetThatHangsKeepsNeitherTheAddressNorTheLock() {
+        SpokenDriver driver =
+                scene.start(
+                        scene.changed(
+                                "*Flip::Connections::reset_all = sub {",
+                                "    exit if fork; # Like a process in the kernel, this outlives KILL.",
+                                "    select undef, undef, undef, 0.1 while -d '%s';"
+                                        .formatted(folder),
+                                "};"));
+        assertThat(driver.next()).startsWith("hello ");
+        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+
+        assertThat(driver.ask("down ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+        driver.hangUp();
+
+        assertThat(scene.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
+        assertThat(driver.exitCode()).isZero();
+        assertThat(scene.start(Map.of()).next()).startsWith("hello ");
     }
 
     @Test
