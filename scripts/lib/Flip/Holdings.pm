@@ -315,8 +315,8 @@ sub beside_others {
     return grep { $_->{family} == 4 && ($_->{wanted} // 32) < 32 || @{$_->{routes} // []} } $self->everything;
 }
 
-# Puts right what such a restart left: an address that took the subnet of the host's own one, because that came later, and
-# routes that the kernel deleted while the interface was down.
+# Repairs two effects of such a restart. A held address may have taken the subnet from the host's own address. And the kernel
+# has deleted the routes of the interface.
 sub mend {
     my ($self) = @_;
     my $now = Flip::Clock::now();
