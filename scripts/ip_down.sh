@@ -124,7 +124,7 @@ if [ $tool = ip ]; then
 			delete_prefix "$each"
 		done
 	fi
-	change_routes del
+	! linux_has "$interface" || change_routes del
 	change_rules del
 else
 	# shellcheck source-path=SCRIPTDIR source=lib/ifconfig.sh

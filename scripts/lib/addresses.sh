@@ -126,8 +126,13 @@ read_interface() {
 	esac
 }
 
-# Whether $interface is an alternative name of an interface. Then sets $interface to the main name. Starts one process.
+# Whether $interface is an alternative name of an interface. Then sets $interface to the main name. Starts two processes.
 is_other_name() {
+	# For an unknown name, `dev` makes the kernel load a module of that name.
+	case $(ip -o link show 2>/dev/null && echo .) in
+	*" altname $interface"[\\[:space:]]*) ;;
+	*) return 1 ;;
+	esac
 	json=$(ip -j link show dev "$interface" 2>/dev/null) || return 1
 	case $json in
 	*'"ifname":"'*) ;;

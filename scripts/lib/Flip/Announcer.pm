@@ -3,8 +3,8 @@
 # IPv4: sends a gratuitous ARP request and a gratuitous ARP reply to all, because some routers believe only one of them. IPv6:
 # sends an unsolicited neighbour advertisement with the override flag. Needs CAP_NET_RAW.
 #
-# This file loads no modules, not even `warnings` and `constant`. Loading them takes longer than all the rest, and clients of
-# an address that ip_up acquires wait for that.
+# For the main name of an interface, this file loads no modules, not even `warnings` and `constant`. Loading them takes
+# longer than all the rest, and clients of an address that ip_up acquires wait for that.
 package Flip::Announcer;
 use strict;
 
@@ -33,6 +33,8 @@ sub MSG_DONTWAIT() { 0x40 } # An interface that sends nothing must not hold up t
 # Undefined for a loopback, which has no neighbours. Dies with one line if that cannot be found out.
 sub new {
     my ($class, $interface) = @_;
+    -d "/proc/sys/net/ipv4/conf/$interface" || (require Flip::Place) && Flip::Place::is_interface($interface)
+        or die "interface: No such device\n";
     my $self = bless {interface => $interface}, $class;
     socket($self->{any}, AF_INET, SOCK_DGRAM, 0) or die "socket: $!\n";
     my $flags = unpack 'S', $self->asked(SIOCGIFFLAGS);

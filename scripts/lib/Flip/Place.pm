@@ -5,11 +5,13 @@ use strict;
 use warnings;
 use Socket qw(inet_pton inet_ntop AF_INET AF_INET6);
 use Flip::Json;
+use Flip::Netlink;
 use Flip::Route;
 use Flip::Rule;
 
 use constant {
     SIOCGIFNAME => 0x8910, SIOCGIFINDEX => 0x8933,
+    GET_LINK => 18, LINK_NAME => 3,
     LONGEST_INTERFACE => 15,
     PER_SECOND => 50, # Announcements on an interface.
 };
@@ -97,9 +99,19 @@ sub any_socket {
     return $any = $new;
 }
 
+# Whether an interface has this name, or this alternative name. Unlike an ioctl, the question loads no kernel module.
+sub is_interface {
+    my ($name) = @_;
+    return 1 if -d "/proc/sys/net/ipv4/conf/$name";
+    my $question = pack('x16') . Flip::Netlink::attribute(LINK_NAME, "$name\0");
+    my ($error) = Flip::Netlink->new(Flip::Netlink::ROUTE)->ask([GET_LINK, 0, $question]);
+    return !$error;
+}
+
 # The number of an interface, 0 if there is none of this name.
 sub index_of {
     my ($name) = @_;
+    return 0 unless is_interface($name);
     my $question = pack 'a16 x24', $name;
     return ioctl(any_socket(), SIOCGIFINDEX, $question) ? unpack 'x16 i', $question : 0;
 }

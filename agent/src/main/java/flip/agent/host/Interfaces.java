@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ public final class Interfaces {
 
     private static final int WITHOUT_ARP = 0x80;
 
+    private static final Splitter LINK_WORDS =
+            Splitter.on(CharMatcher.anyOf(":@\\ ")).omitEmptyStrings();
+
     private Interfaces() {}
 
     /**
@@ -33,14 +37,25 @@ public final class Interfaces {
         if (!Files.isDirectory(MAIN_NAMES) || Files.isDirectory(MAIN_NAMES.resolve(name))) {
             return Optional.of(name);
         }
-        SystemPrograms.Ended shown =
-                SystemPrograms.run(List.of("ip", "-o", "link", "show", "dev", name));
-        if (shown.isOk()) {
-            // 2: eth0@if7: <BROADCAST,...
-            String main = Splitter.on(": ").splitToList(shown.output()).get(1);
-            return Optional.of(Splitter.on('@').splitToList(main).get(0));
-        }
-        return shown.output().contains("does not exist") ? Optional.empty() : Optional.of(name);
+        // All of them: a question for an unknown name loads a kernel module of that name.
+        SystemPrograms.Ended shown = SystemPrograms.run(List.of("ip", "-o", "link", "show"));
+        Optional<String> main = main(name, shown.output());
+        return main.isPresent() || shown.isOk() ? main : Optional.of(name);
+    }
+
+    /** Finds a name in lines such as {@code 2: eth0@if7: <UP> mtu 1500\ altname enp0s3}. */
+    static Optional<String> main(String name, String links) {
+        return links.lines()
+                .map(line -> LINK_WORDS.splitToList(line))
+                .filter(words -> words.size() > 1)
+                .filter(
+                        words ->
+                                words.get(1).equals(name)
+                                        || Collections.indexOfSubList(
+                                                        words, List.of("altname", name))
+                                                > 0)
+                .map(words -> words.get(1))
+                .findFirst();
     }
 
     /**

@@ -2,6 +2,7 @@ package flip.agent.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class InterfacesTest {
@@ -9,5 +10,19 @@ class InterfacesTest {
     @Test
     void anInterfaceOfWhichNobodyKnowsHasACarrier() {
         assertThat(Interfaces.hasCarrier("nosuch0")).isTrue();
+    }
+
+    @Test
+    void aWholeMainOrAlternativeNameFindsItsInterface() {
+        String links =
+                """
+                1: lo: <LOOPBACK> mtu 65536\\    link/loopback 00:00:00:00:00:00
+                2: eth0@if7: <UP> mtu 1500\\    link/ether 9a:d5:60:d9:9c:c1\\    altname front0\\    altname f1
+                """;
+
+        assertThat(List.of("eth0", "front0", "f1"))
+                .allSatisfy(name -> assertThat(Interfaces.main(name, links)).contains("eth0"));
+        assertThat(List.of("front", "if7", "mtu", "2"))
+                .allSatisfy(name -> assertThat(Interfaces.main(name, links)).isEmpty());
     }
 }

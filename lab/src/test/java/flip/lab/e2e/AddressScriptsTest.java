@@ -284,6 +284,27 @@ class AddressScriptsTest {
         assertSilentSuccess(hosts.down("10.0.0.9", config));
     }
 
+    /** The kernel would load a module of that name. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ip_up.sh", "ip_down.sh"})
+    void anUnknownInterfaceIsNeverPassedToIp(String script, @TempDir Path folder)
+            throws IOException {
+        Tools tools =
+                new Tools(folder)
+                        .fake(
+                                "ip",
+                                "echo \"$*\" >>\"${0%/*}/calls\"",
+                                "PATH=${PATH#*:}",
+                                "exec ip \"$@\"");
+        String config = "{\"interface\":\"dccp\",\"routes\":\"10.7.0.0/16\"}";
+
+        hosts.in(
+                Map.of("PATH", folder + ":" + Ran.usualPath()),
+                List.of(TwoHosts.script(script).toString(), "10.0.0.9", config));
+
+        assertThat(tools.calls()).isNotEmpty().noneMatch(call -> call.contains("dccp"));
+    }
+
     @Test
     void withoutThePrivilegeBothSaySoAndFail() throws IOException {
         hosts.onHost("addr", "add", "10.0.0.8/32", "dev", "v0");

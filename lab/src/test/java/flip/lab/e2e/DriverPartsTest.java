@@ -296,4 +296,16 @@ class DriverPartsTest {
                                 "print $addresses->changed, \"\\n\";"))
                 .containsExactly("1", "0");
     }
+
+    /** The kernel would load a module of that name. */
+    @Test
+    void anUnknownInterfaceIsNamedInNoIoctl() throws IOException {
+        assertThat(
+                        said(
+                                "BEGIN { *CORE::GLOBAL::ioctl = sub { print unpack('Z16', $_[2]), \"\\n\"; 0 } }",
+                                "use Flip::Place; use Flip::Announcer;",
+                                "eval { Flip::Announcer->new('dccp') };",
+                                "Flip::Place::index_of($_) for qw(dccp lo);"))
+                .containsExactly("lo");
+    }
 }
