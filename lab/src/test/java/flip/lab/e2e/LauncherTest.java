@@ -58,6 +58,26 @@ class LauncherTest {
         assertThat(outcome.said()).contains("FLIP_JAR is " + folder).hasLineCount(1);
     }
 
+    /** Java would else start programs of the current folder, which may be another user's. */
+    @Test
+    void javaGetsAPathWhereTheEnvironmentHasNone() throws Exception {
+        javaHome("JAVA_VERSION=\"17.0.1\"\n", "tr '\\0' '\\n' </proc/$$/environ");
+        Path jar = Files.createFile(folder.resolve("some.jar"));
+
+        Ran ran =
+                Ran.command(
+                        Map.of(
+                                "JAVA_HOME",
+                                folder.toString(),
+                                "FLIP_JAR",
+                                jar.toString(),
+                                "FLIP_ARCHIVE",
+                                "no"),
+                        List.of(LAUNCHER.toString()));
+
+        assertThat(ran.output().lines()).anyMatch(line -> line.startsWith("PATH=/"));
+    }
+
     @Test
     void javaTakesThePlaceOfTheShellWithTheArgumentsAsTheyWere() throws Exception {
         javaHome(
