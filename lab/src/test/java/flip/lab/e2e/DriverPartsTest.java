@@ -179,6 +179,7 @@ class DriverPartsTest {
                                 "use Flip::Announcements; use Flip::Place;",
                                 "no warnings;",
                                 "my %asked = (0x8913, pack('S', 0x1043), 0x8927, pack('S a6', 1, 'abcdef'), 0x8933, pack 'i', 2);",
+                                "*Flip::Place::is_interface = sub { 1 };",
                                 "*Flip::Announcer::asked = sub { $asked{$_[1]} };",
                                 "*Flip::Announcer::prepare = sub { };",
                                 "*Flip::Announcer::wire6 = sub { socket my $wire, 10, 2, 0; $wire };",
