@@ -39,6 +39,12 @@ final class DatagramSockets {
     /** Most reads of one socket in a row. Then the other sockets and the timers get their time. */
     private static final int MOST_IN_A_ROW = 32;
 
+    /**
+     * Most datagrams with an unknown salt that are opened in such a row, on the socket of a server.
+     * Each needs a new key, and so costs three times as much. A server that starts needs only one.
+     */
+    private static final int MOST_NEW_SALTS = 4;
+
     /** Most sockets of servers: twice the largest cluster. The longest unused one is closed. */
     private static final int MOST_SERVERS = 512;
 
@@ -199,6 +205,7 @@ final class DatagramSockets {
      * and anybody can forge those. Netty's own channel would read nothing else meanwhile.
      */
     private void read(DatagramChannel socket, SelectionKey key) {
+        int newSalts = 0;
         for (int reads = 0; reads < MOST_IN_A_ROW; reads++) {
             try {
                 if (!(socket.receive(buffer.clear()) instanceof InetSocketAddress from)) {
@@ -206,6 +213,12 @@ final class DatagramSockets {
                 }
                 byte[] datagram = new byte[buffer.flip().remaining()];
                 buffer.get(datagram);
+                if (socket != shared
+                        && !payloadIntake.hasKnownSalt(datagram)
+                        && ++newSalts > MOST_NEW_SALTS) {
+                    counts.count(NetworkEvent.NEW_SALTS, from);
+                    continue;
+                }
                 payloadIntake.received(from, PayloadReceiver.Way.DATAGRAM, datagram);
                 if (socket == shared && isTurnUsedUp()) {
                     counts.count(NetworkEvent.FLOOD, from);

@@ -70,8 +70,17 @@ public final class Opener {
                 known ? NetworkEvent.REFUSED_NOT_AUTHENTIC : NetworkEvent.REFUSED_UNKNOWN_KEY);
     }
 
+    /** Tells whether a packet has the salt of an earlier valid one, and so needs no new key. */
+    boolean hasKnownSalt(byte[] sealed) {
+        return subKeys.containsKey(sender(sealed));
+    }
+
+    private static ByteBuffer sender(byte[] sealed) {
+        return ByteBuffer.wrap(Arrays.copyOf(sealed, Envelope.COUNTER_AT));
+    }
+
     private Optional<byte[]> open(byte[] sealed, KeyRing.Key key) {
-        ByteBuffer sender = ByteBuffer.wrap(Arrays.copyOf(sealed, Envelope.COUNTER_AT));
+        ByteBuffer sender = sender(sealed);
         SecretKey remembered = subKeys.get(sender);
         SecretKey subKey = remembered == null ? key.subKey(salt(sealed)) : remembered;
         Optional<byte[]> payload = open(sealed, subKey);

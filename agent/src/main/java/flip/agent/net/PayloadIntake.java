@@ -16,6 +16,10 @@ final class PayloadIntake {
         this.counts = counts;
     }
 
+    boolean hasKnownSalt(byte[] sealed) {
+        return opener.hasKnownSalt(sealed);
+    }
+
     void received(InetSocketAddress from, Way way, byte[] sealed) {
         boolean datagram = way == Way.DATAGRAM;
         OpenResult openResult =

@@ -67,6 +67,30 @@ class SealedEndpointTest {
         assertThat(two.received.get(0).payload()).isEqualTo(HELLO);
     }
 
+    @Test
+    void ofManyForgedSaltsFromAServersAddressFewAreOpenedAndTheServerIsHeard() throws Exception {
+        TestPeer two = peer("127.0.0.1", "secret");
+        Sealer server = new Sealer(KeyRing.of("secret"), new SecureRandom());
+        try (DatagramSocket socket = new DatagramSocket(TestPeer.freePort("127.0.0.1"))) {
+            two.send((InetSocketAddress) socket.getLocalSocketAddress(), HELLO);
+
+            two.whileBusy(
+                    () -> {
+                        for (int number = 0; number < 20; number++) {
+                            byte[] packet = server.seal(HELLO);
+                            packet[Envelope.SALT_AT] ^=
+                                    (byte) (number % 19); // First and last are real.
+                            socket.send(new DatagramPacket(packet, packet.length, two.at()));
+                        }
+                        return 0;
+                    });
+
+            two.awaitReceived(2);
+        }
+        assertThat(two.count(NetworkEvent.REFUSED_NOT_AUTHENTIC)).isEqualTo(3);
+        assertThat(two.count(NetworkEvent.NEW_SALTS)).isEqualTo(15);
+    }
+
     private static byte[] salt(byte[] sealed) {
         return Arrays.copyOfRange(sealed, Envelope.SALT_AT, Envelope.SALT_AT + Envelope.SALT_BYTES);
     }
