@@ -48,6 +48,7 @@ sub reset_in_child {
     return waitpid $child, 0 if select($reads, undef, undef, PATIENCE) > 0;
     kill KILL => $child;
     push @unended, $child;
+    warn "ip_driver: connections were not reset in time: their clients must time out. A process may hang on a socket\n";
 }
 
 # Resets as many connections as the time allows, but the first ones even on a host that is too busy for that.
