@@ -209,9 +209,7 @@ final class MessageDispatcher {
         if (sentAt.equals(Moment.NEVER)) {
             return;
         }
-        self.members()
-                .find(from)
-                .ifPresent(member -> member.roundTripTime().measured(now.since(sentAt)));
+        self.members().find(from).ifPresent(member -> prober.acknowledged(now, member, sentAt));
         if (grant.isGranted()
                 && grant.generation() == self.knownView().generation()
                 && grant.incarnation() == local.incarnation().number()) {

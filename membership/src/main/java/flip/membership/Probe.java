@@ -46,6 +46,14 @@ final class Probe {
         }
     }
 
+    /**
+     * Puts the next repeat off, because an earlier ping was just answered. The link works, and the
+     * member may only be slow. TCP restarts its timer in the same way (RFC 6298, §5.3).
+     */
+    void putOff(Moment until) {
+        againAt = Moment.later(againAt, until);
+    }
+
     void ended() {
         out = false;
         againAt = Moment.FOREVER;

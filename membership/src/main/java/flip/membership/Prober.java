@@ -120,6 +120,12 @@ final class Prober {
         pingAfter(now, member, member.roundTripTime().probeTimeout(self.pingTimeout()));
     }
 
+    /** Notes the answer to a ping that was sent at that moment. */
+    void acknowledged(Moment now, Member member, Moment sentAt) {
+        member.roundTripTime().measured(now.since(sentAt));
+        member.probe().putOff(now.plus(member.roundTripTime().probeTimeout(self.pingTimeout())));
+    }
+
     /** Pings a member after the pause, unless it answers before. */
     void pingAfter(Moment now, Member member, Duration pause) {
         member.probe().started(now, pause);

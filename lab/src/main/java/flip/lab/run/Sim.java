@@ -22,9 +22,6 @@ import java.util.random.RandomGenerator;
 public final class Sim {
     private static final int LONGEST = 600;
 
-    /** Divided by the number of servers: messages then take a tenth of a voter's time. */
-    private static final Duration COST = Duration.ofMillis(25);
-
     private final PrintStream out;
     private final Wishes wishes;
 
@@ -92,7 +89,7 @@ public final class Sim {
 
     /** Disturbs a cluster for the wanted number of simulated seconds. */
     private boolean calmsDown(int servers) {
-        Storm storm = new Storm(servers, COST.dividedBy(servers), wishes.first());
+        Storm storm = new Storm(servers, wishes.first());
         RandomGenerator random = new SplittableRandom(wishes.first());
         List<Disturbance> kinds = List.of(Disturbance.values());
         long disturbances = wishes.seconds() / Storm.CYCLE.toSeconds();

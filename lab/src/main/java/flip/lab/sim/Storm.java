@@ -26,6 +26,12 @@ public final class Storm {
     private static final Timing TIMING = Swarm.timing(1000, 1500, 375, 5000, 3);
     private static final int VOTERS = 5;
 
+    /**
+     * Divided by the number of servers: the time for each event and each message. A calm voter is
+     * then busy for 15 % of its time. With less, the controls of StormTest would calm down, too.
+     */
+    private static final Duration COST = Duration.ofMillis(37);
+
     /** Length of a disturbance, and the time after which all must be calm again. */
     private static final Duration SPAN = Duration.ofSeconds(10);
 
@@ -46,16 +52,12 @@ public final class Storm {
     private final long costNanos;
     private final RandomGenerator random;
 
-    /**
-     * Starts the cluster, and waits until it has formed.
-     *
-     * @param cost time that each server needs for every event and every message
-     */
-    public Storm(int servers, Duration cost, long seed) {
+    /** Starts the cluster, and waits until it has formed. */
+    public Storm(int servers, long seed) {
         Simulation simulation = new Simulation(seed, new Trace());
         cluster = new Cluster(simulation, RealCore::new, Rules.ALL, layout(servers));
         random = simulation.random("storm");
-        costNanos = cost.toNanos();
+        costNanos = COST.toNanos() / servers;
         cost(costNanos);
         cluster.hosts().forEach(SimHost::start);
         cluster.run(SPAN.multipliedBy(3));

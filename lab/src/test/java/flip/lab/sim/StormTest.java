@@ -3,16 +3,24 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster calms down after each disturbance. `bin/sim --storm` tries thousands. */
 class StormTest {
-    /** Core that repeats pings while their answers may be on the way, through relays at once. */
+    /** Core that repeats a ping although the member has just answered an earlier one. */
+    private static final Mutant UNMOVED_BY_ANSWERS =
+            Mutant.of("flip.membership.Probe", "againAt = Moment.later(againAt, until);", "");
+
+    /**
+     * Core that also repeats pings while their answers may be on the way, through relays at once.
+     */
     private static final Mutant IMPATIENT =
-            Mutant.of(
+            UNMOVED_BY_ANSWERS
+                    .and(
                             "flip.membership.RoundTripTime",
                             "long highest = pingTimeout.toNanos() / 2;",
                             "long highest = pingTimeout.toNanos() / 5;")
@@ -26,26 +34,29 @@ class StormTest {
                             "boolean isRelayed = true;");
 
     @ParameterizedTest
-    @CsvSource({
-        "10, 2000, SLOW",
-        "25, 1500, SLOW",
-        "50, 500, SLOW",
-        "10, 2000, STILL",
-        "10, 2000, LOSSY"
-    })
-    void allIsCalmSoonAfterADisturbance(
-            int servers, int microseconds, Storm.Disturbance disturbance) {
-        assertThat(messagesAfter(servers, microseconds, disturbance)).isLessThan(Storm.CALM);
+    @CsvSource({"10, SLOW, 10", "25, SLOW, 1", "50, SLOW, 1", "10, STILL, 1", "10, LOSSY, 1"})
+    void allIsCalmSoonAfterADisturbance(int servers, Storm.Disturbance disturbance, int times) {
+        assertThat(mostMessages(servers, disturbance, times)).isLessThan(Storm.CALM);
     }
 
-    @Test
-    void impatientServersStaySlow() throws IOException, ClassNotFoundException {
-        assertThat(IMPATIENT.run(() -> messagesAfter(25, 1500, Storm.Disturbance.SLOW)))
+    @ParameterizedTest
+    @ValueSource(ints = {10, 50})
+    void impatientServersStaySlow(int servers) throws IOException, ClassNotFoundException {
+        assertThat(IMPATIENT.run(() -> mostMessages(servers, Storm.Disturbance.SLOW, 1)))
                 .isGreaterThan(2);
     }
 
-    private static double messagesAfter(
-            int servers, int microseconds, Storm.Disturbance disturbance) {
-        return new Storm(servers, Duration.ofNanos(microseconds * 1000L), 1).disturbed(disturbance);
+    @Test
+    void serversThatIgnoreLateAnswersCalmDownTooLate() throws IOException, ClassNotFoundException {
+        assertThat(UNMOVED_BY_ANSWERS.run(() -> mostMessages(10, Storm.Disturbance.SLOW, 10)))
+                .isGreaterThan(Storm.CALM);
+    }
+
+    private static double mostMessages(int servers, Storm.Disturbance disturbance, int times) {
+        Storm storm = new Storm(servers, 1);
+        return DoubleStream.generate(() -> storm.disturbed(disturbance))
+                .limit(times)
+                .max()
+                .orElseThrow();
     }
 }
