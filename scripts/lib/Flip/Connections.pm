@@ -34,8 +34,8 @@ sub prepare {
 sub reset_in_child {
     my ($milliseconds, @places) = @_;
     @unended = grep { waitpid($_, POSIX::WNOHANG()) == 0 } @unended;
-    pipe my $ended, my $running or return;
-    my $child = fork // return;
+    my $child = pipe(my $ended, my $running) ? fork : undef;
+    return warn "ip_driver: connections were not reset, so their clients must time out. No process could be started: $!\n" unless defined $child;
     if (!$child) {
         # A child that hangs must not keep the driver's lock, or its pipes to the agent.
         opendir my $files, '/proc/self/fd' or POSIX::_exit(1);

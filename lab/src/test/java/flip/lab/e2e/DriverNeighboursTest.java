@@ -132,6 +132,7 @@ class DriverNeighboursTest {
         SpokenDriver driver =
                 scene.start(
                         scene.changed(
+                                "open STDERR, '>', '%s';".formatted(log()),
                                 "*Flip::Connections::reset_all = sub {",
                                 "    exit if fork; # Like a process in the kernel, this outlives KILL.",
                                 "    select undef, undef, undef, 0.1 while -d '%s';"
@@ -145,7 +146,30 @@ class DriverNeighboursTest {
 
         assertThat(scene.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
         assertThat(driver.exitCode()).isZero();
+        assertThat(log()).content().contains("connections were not reset in time");
         assertThat(scene.start(Map.of()).next()).startsWith("hello ");
+    }
+
+    @Test
+    void aDriverThatCannotForkReleasesTheAddressAndSaysThatItResetNothing() {
+        SpokenDriver driver =
+                scene.start(
+                        scene.changed(
+                                "open STDERR, '>', '%s';".formatted(log()),
+                                "BEGIN { *CORE::GLOBAL::fork = sub () { $! = 11; undef } }"));
+        assertThat(driver.next()).startsWith("hello ");
+        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+
+        assertThat(driver.ask("down ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+        driver.hangUp();
+
+        assertThat(driver.exitCode()).isZero();
+        assertThat(scene.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
+        assertThat(log()).content().contains("connections were not reset, so");
+    }
+
+    private Path log() {
+        return folder.resolve("errors.log");
     }
 
     @Test
