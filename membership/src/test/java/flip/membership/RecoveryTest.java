@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.View;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -64,14 +65,8 @@ final class RecoveryTest {
     /** A stranger may keep the order back until the next partition. */
     @Test
     void anOrderThatArrivesLongAfterItWasGivenUpIsNotFollowed() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
-        cluster.crash("c", "d", "e").runFor(SECOND);
-        cluster.hold(
-                it ->
-                        it.message().body() instanceof Message.RecoveryAsked asked
-                                && asked.ordered());
-        cluster.recover("a", "c", "d", "e");
-        cluster.runFor(SECOND.multipliedBy(2));
+        Conversation cluster =
+                recoveryWithout(it -> it instanceof Message.RecoveryAsked asked && asked.ordered());
         assertThat(cluster.noticesWith("b did not answer")).isNotEmpty();
 
         cluster.release().runFor(SECOND);
@@ -81,18 +76,22 @@ final class RecoveryTest {
 
     @Test
     void anOrderThatIsGivenUpAfterItWasSentSaysThatVotersMayHaveFollowed() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
-        cluster.crash("c", "d", "e").runFor(SECOND);
-        cluster.hold(
-                it ->
-                        it.message().body() instanceof Message.RecoveryAnswered answer
-                                && answer.ordered());
-
-        cluster.recover("a", "c", "d", "e");
-        cluster.runFor(SECOND.multipliedBy(2));
+        Conversation cluster =
+                recoveryWithout(
+                        it -> it instanceof Message.RecoveryAnswered answer && answer.ordered());
 
         assertThat(cluster.noticesWith("starts anew")).hasSize(1);
         assertThat(cluster.noticesWith("may have followed")).hasSize(1);
+    }
+
+    /** Loses three of five voters, and tries a recovery while these messages are held back. */
+    private static Conversation recoveryWithout(Predicate<Message.Body> held) {
+        Conversation cluster = formed("a", "b", "c", "d", "e");
+        cluster.crash("c", "d", "e").runFor(SECOND);
+        cluster.hold(it -> held.test(it.message().body()));
+        cluster.recover("a", "c", "d", "e");
+        cluster.runFor(SECOND.multipliedBy(2));
+        return cluster;
     }
 
     @Test
