@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -80,18 +81,12 @@ public final class AddressWatch implements AutoCloseable {
      * @param folder in which it runs
      */
     public AddressWatch(ScriptFolders folders, Path folder) {
-        this(folders, folder, LOOK);
+        this(new DriverStarter(NAME, folders, folder)::startUnlocked, LOOK);
     }
 
-    AddressWatch(ScriptFolders folders, Path folder, Duration look) {
+    AddressWatch(Callable<DriverProcess> starter, Duration look) {
         this.look = look;
-        supervisor =
-                new Supervisor<>(
-                        NAME,
-                        new Protocol(),
-                        new DriverStarter(NAME, folders, folder)::startUnlocked,
-                        HELLO_LIMIT,
-                        threads);
+        supervisor = new Supervisor<>(NAME, new Protocol(), starter, HELLO_LIMIT, threads);
     }
 
     private void change(Runnable verb) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,14 +26,15 @@ import java.util.stream.Stream;
 
 /**
  * Fuzz test: whatever a driver says, and whenever it ends, each run has exactly one outcome, and
- * each held datum is reported as lost at most once.
+ * each held datum is reported as lost at most once. The address watch says the same lines. Each
+ * question to it then has at most one answer.
  */
 public final class DriverFuzz {
     private static final String NAME = "fuzzed";
     private static final String SYSTEM = "ip";
     private static final int BYTES_EACH = 2_000;
     private static final Duration LONG = Duration.ofMinutes(10);
-    private static final Logger LOG = Logger.getLogger("flip.drivers");
+    private static final Logger LOG = Logger.getLogger("flip");
 
     private DriverFuzz() {}
 
@@ -163,6 +165,7 @@ public final class DriverFuzz {
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> mistake.set(thrown));
         try {
             driver(input);
+            watch(input);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -217,6 +220,29 @@ public final class DriverFuzz {
         driver.close(Driver::close);
         threads.end(); // With all that it would still do.
         all.forEach(Asked::check);
+    }
+
+    private static void watch(byte[] input) throws InterruptedException {
+        CountDownLatch allAsked = new CountDownLatch(1);
+        Saying process = new Saying(input);
+        AtomicInteger answers = new AtomicInteger();
+        Callable<DriverProcess> starter =
+                () -> {
+                    await(allAsked);
+                    return new DriverProcess(process, Optional.empty());
+                };
+        try (AddressWatch watch = new AddressWatch(starter, LONG)) {
+            watch.tells(Limits::tell);
+            watch.want(true);
+            watch.watch(SYSTEM, "a", "{}");
+            watch.ask(SYSTEM, "d", "{}", hardware -> answers.incrementAndGet());
+            watch.renew(LONG);
+            allAsked.countDown();
+            process.waitFor();
+        }
+        if (answers.get() > 1) {
+            throw new AssertionError("a question has " + answers + " answers");
+        }
     }
 
     private static void await(CountDownLatch latch) {

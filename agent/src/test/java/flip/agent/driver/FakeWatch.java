@@ -54,7 +54,9 @@ public final class FakeWatch implements AutoCloseable {
         this.folder = folder;
         write();
         ScriptFolders folders = new ScriptFolders(List.of(folder));
-        watch = new AddressWatch(folders, folder, LOOK);
+        watch =
+                new AddressWatch(
+                        new DriverStarter("ip_watch", folders, folder)::startUnlocked, LOOK);
         watch.tells(told::add);
     }
 
