@@ -295,14 +295,32 @@ class WatchTest {
         assertThat(announcement(held, SpokenDriver.PATIENCE)).isPresent();
     }
 
-    @Test
-    void manyAreAnnouncedAtAPace() {
+    @ParameterizedTest
+    @ValueSource(strings = {"1000", "\"1 s\"", "\"0.02min\""})
+    void refreshSetsThePauseBetweenAnnouncements(String refresh) {
         SpokenDriver watch = watch(Duration.ofDays(1));
+        holds(ADDRESS);
+        String config = "{\"interface\": \"eth0\", \"announce\": {\"refresh\": " + refresh + "}}";
+
+        watch.say("renew 60000", "watch ip " + ADDRESS + " " + config);
+
+        long first = announcement(ADDRESS, SpokenDriver.PATIENCE).orElseThrow().at();
+        assertThat(announcement(ADDRESS, SpokenDriver.PATIENCE)).isPresent();
+        long third = announcement(ADDRESS, SpokenDriver.PATIENCE).orElseThrow().at();
+        assertThat(Duration.ofNanos(third - first)).isGreaterThan(Duration.ofSeconds(1));
+    }
+
+    /** Each pace is held to half of its time: the sniffer may see the first frame late. */
+    @ParameterizedTest
+    @CsvSource({"'{}', 190", "'{\"per_second\": 10}', 950"})
+    void manyAreAnnouncedAtAPace(String announce, int leastMillis) {
+        SpokenDriver watch = watch(Duration.ofDays(1));
+        String config = "{\"interface\": \"eth0\", \"announce\": " + announce + "}";
         List<String> all = new ArrayList<>();
         for (int each = 100; each < 120; each++) {
             all.add("192.168.0." + each);
             holds("192.168.0." + each + "/32");
-            watch.say("watch ip 192.168.0." + each + " " + ON_ETH0);
+            watch.say("watch ip 192.168.0." + each + " " + config);
         }
         watch.say("renew 60000", "announce");
 
@@ -322,7 +340,7 @@ class WatchTest {
         }
 
         assertThat(Duration.ofNanos(moments.get(19) - moments.get(0)))
-                .isGreaterThan(Duration.ofMillis(190));
+                .isGreaterThan(Duration.ofMillis(leastMillis));
     }
 
     @Test

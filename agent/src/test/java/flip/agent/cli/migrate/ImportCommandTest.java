@@ -2,10 +2,12 @@ package flip.agent.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Resources;
 import flip.agent.cli.Commands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,6 +90,39 @@ class ImportCommandTest {
                         "interface: eth1",
                         "label: eth1:web",
                         "routes: 198.51.100.0/24 via 192.0.2.254\n");
+    }
+
+    @Test
+    void eachKeyOfVippyIsCarriedOverOrNamed() throws IOException {
+        String documented =
+                Resources.toString(
+                        Resources.getResource("fuzz/import/vippy"), StandardCharsets.UTF_8);
+
+        String said =
+                said(
+                        "vippy",
+                        documented.replace("node1", "192.0.2.1").replace("node2", "192.0.2.2"),
+                        "--arbiter",
+                        "c=192.0.2.3");
+
+        assertThat(said)
+                .contains(
+                        "chat: flip needs no multicast",
+                        "chat_interface: the servers talk",
+                        "arp-cache: nothing to set",
+                        "management: run `flip status`",
+                        "logging: flip logs");
+        assertThat(Files.readString(result()).replace("\"", ""))
+                .contains(
+                        "key: knsdfkjnsdfkjnweroib0u3",
+                        "version: 5",
+                        "gossip_interval: 500",
+                        "mature: 5000",
+                        "ping_timeout: 5000",
+                        "prefer: 192.0.2.2",
+                        "id: 10.8.3.196/24",
+                        "arp-cache",
+                        "10.8.3.1/29");
     }
 
     @Test

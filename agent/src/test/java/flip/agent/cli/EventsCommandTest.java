@@ -1,0 +1,85 @@
+package flip.agent.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import flip.agent.admin.AdminRefused;
+import flip.agent.admin.AdminServer;
+import flip.agent.admin.FakeAgent;
+import flip.agent.admin.PastEvent;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EventsCommandTest {
+    private static final PastEvent OLD = event(1, Duration.ofHours(2), "web1 is unfit");
+    private static final PastEvent RECENT = event(2, Duration.ofMinutes(5), "web1 is \"fit\"");
+    private static final PastEvent LATER = event(3, Duration.ZERO, "web2 is down");
+
+    @TempDir private Path folder;
+
+    /** Agent that has one more event once it has said that there is none. */
+    private static final class Telling implements FakeAgent {
+        private final AtomicInteger asked = new AtomicInteger();
+
+        @Override
+        public List<PastEvent> events(long afterId) {
+            List<PastEvent> all =
+                    asked.incrementAndGet() > 2
+                            ? List.of(OLD, RECENT, LATER)
+                            : List.of(OLD, RECENT);
+            return all.stream().filter(it -> it.id() > afterId).toList();
+        }
+    }
+
+    private static PastEvent event(long id, Duration age, String text) {
+        return new PastEvent(id, Instant.now().minus(age).toString(), "health", text);
+    }
+
+    @Test
+    void sinceLeavesOutWhatIsOlder() throws AdminRefused {
+        assertThat(lines("--since", "1h"))
+                .singleElement()
+                .asString()
+                .endsWith("  health   " + RECENT.text());
+    }
+
+    @Test
+    void jsonHasOneEventInEachLine() throws AdminRefused {
+        assertThat(lines("--json"))
+                .map(line -> new Gson().fromJson(line, PastEvent.class))
+                .containsExactly(OLD, RECENT);
+    }
+
+    @Test
+    void followShowsLaterEventsOnceAndEndsWithItsReader() throws AdminRefused {
+        assertThat(lines("--follow", "--json"))
+                .map(line -> new Gson().fromJson(line, PastEvent.class))
+                .containsExactly(OLD, RECENT, LATER);
+    }
+
+    /** Runs the command for a reader that leaves after the last event. */
+    private List<String> lines(String... options) throws AdminRefused {
+        StringWriter text = new StringWriter();
+        PrintWriter out =
+                new PrintWriter(text) {
+                    @Override
+                    public boolean checkError() {
+                        return text.toString().contains(LATER.text());
+                    }
+                };
+        try (AdminServer server = AdminServer.bind(folder.resolve("flip.sock"), new Telling())) {
+            List<String> words = new ArrayList<>(List.of("events", "-s", "" + server.socket()));
+            words.addAll(List.of(options));
+            Commands.run(words.toArray(String[]::new), (config, id) -> 0, out, out);
+        }
+        return text.toString().lines().toList();
+    }
+}
