@@ -9,7 +9,9 @@ import flip.agent.cli.Commands;
 import flip.agent.health.ProgramRunner;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptFolders;
+import flip.systems.catalog.Catalog;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,6 +53,34 @@ class SupervisionReaderTest {
         """)
     void aMistakeIsRefusedWithItsPlace(String keys, String words) {
         assertThat(Fixtures.problems(file(keys))).contains("error: $.cluster.system.s.", words);
+    }
+
+    private static Supervision read(String keys) {
+        return Fixtures.catalog(file(keys)).systems().values().asList().get(0).supervision();
+    }
+
+    @Test
+    void theKeysForFailuresAreRead() {
+        Supervision read =
+                read(
+                        "'when_all_fail': 'release', 'restart': 'never', 'fence': 'off', 'fence_timeout': '7 s'");
+
+        assertThat(read.releasesWhenAllFail()).isTrue();
+        assertThat(read.restart()).isEqualTo("never");
+        assertThat(read.fenceTimeout()).hasSeconds(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stop, true, false", "stop, false, true", "freeze, true, true"})
+    void onlyAKernelLeaseUnderStopSparesTheFence(String policy, boolean lease, boolean isFenced) {
+        String keys =
+                "'driver': 'ip_driver', 'data': ['10.0.0.1'], 'config': {'interface': 'eth0'}, 'fence': 'off', 'no_quorum_policy': '%s', 'kernel_lease': %s"
+                        .formatted(policy, lease);
+
+        Catalog catalog = Fixtures.catalog(file(keys).replace("\"run\": \"/bin/sleep 5\", ", ""));
+
+        assertThat(catalog.systems().values().asList().get(0).supervision().fence())
+                .isEqualTo(isFenced ? new Program(ImmutableList.of("off")) : Program.NONE);
     }
 
     @Test

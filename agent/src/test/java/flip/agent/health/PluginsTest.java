@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,38 @@ class PluginsTest {
         public Optional<String> down(String datum, Map<String, String> variables) {
             return Optional.empty();
         }
+    }
+
+    private record Hearing(String name, Runnable work) implements Plugin.Listener {
+        @Override
+        public void assigned(
+                String system, String datum, List<String> owners, List<String> previous) {
+            work.run();
+        }
+
+        @Override
+        public void happened(String system, String datum, boolean held) {
+            work.run();
+        }
+    }
+
+    @Test
+    void listenersThatThrowOrHangHoldUpNoOther() {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        AtomicInteger heard = new AtomicInteger();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("bad", new Hearing("bad", CompletableFuture.failedFuture(new Error())::join));
+        plugins.add("hung", new Hearing("hung", end::join));
+        plugins.add("sound", new Hearing("sound", heard::incrementAndGet));
+
+        plugins.tell(it -> it.happened("web", "x", true));
+        plugins.tell(it -> it.happened("web", "x", false));
+
+        await().until(() -> heard.get() == 2 && !plugins.problems().isEmpty());
+        assertThat(plugins.problems()).singleElement().asString().contains("bad (listener)");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> plugins.problems().toString().contains("hung (listener) is switched"));
+        end.complete(null);
     }
 
     @Test
