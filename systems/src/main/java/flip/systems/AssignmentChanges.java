@@ -94,12 +94,10 @@ final class AssignmentChanges {
         }
         for (Remark remark : after.remarks()) {
             if (!before.exclusions().contains(remark.entry())) {
-                // Every server logs the reason, which speaks of the host that found it.
-                String sentence = remark.sentence().replace("this host", remark.server().value());
                 changes.add(
                         new Action.Tell(
                                 new Notice.FitnessAgreed(
-                                        sentence + stays(remark, plan),
+                                        remark.sentence() + stays(remark, plan),
                                         remark.fitness() == Fitness.UNFIT)));
             }
         }

@@ -143,7 +143,7 @@ public record Explanation(
                                             it.server().equals(server)
                                                     && it.system().equals(spec.name()))
                             .filter(it -> it.fitness() != Fitness.FIT)
-                            .map(Remark::text)
+                            .map(Remark::reason)
                             .findFirst()
                             .map(it -> ": " + it)
                             .orElse("");

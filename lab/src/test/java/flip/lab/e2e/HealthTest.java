@@ -1,6 +1,7 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import flip.lab.e2e.WebServers.Trouble;
 import java.io.IOException;
@@ -28,9 +29,30 @@ class HealthTest {
                     Trouble.HUNG,
                     "http http://127.0.0.1/: no answer within 500 ms",
                     Trouble.CABLE,
-                    "this host has no carrier on interface eth0",
+                    "flip has no carrier on interface eth0",
                     Trouble.GATEWAY,
                     "ping 10.90.0.254: no answer");
+
+    /** Plugin that holds a datum as a folder, named after server and datum. */
+    private static final String MARKS =
+            """
+        import java.io.File;
+        import java.util.*;
+        public class Marks implements flip.plugin.Plugin.Driver {
+            public String name() { return "marks"; }
+            public Optional<String> alive(String datum, Map<String, String> variables) {
+                mark(datum, variables).mkdir();
+                return Optional.empty();
+            }
+            public Optional<String> down(String datum, Map<String, String> variables) {
+                mark(datum, variables).delete();
+                return Optional.empty();
+            }
+            File mark(String datum, Map<String, String> variables) {
+                return new File("%s", variables.get("FLIP_SERVER") + "-" + datum);
+            }
+        }
+        """;
 
     @RegisterExtension private final Scene scene = new Scene();
 
@@ -53,6 +75,13 @@ class HealthTest {
             web.cause(trouble, order.get(0));
             web.awaitAnswer(order.get(1));
             scene.awaitProblem("flip2", order.get(0) + " is unfit for ip: " + REASONS.get(trouble));
+            assertThat(scene.ask("flip2", "explain", "ip", Scene.FIRST))
+                    .contains(REASONS.get(trouble));
+            assertThat(scene.ask(order.get(1), "events"))
+                    .containsSubsequence(
+                            order.get(0) + " is unfit for ip: " + REASONS.get(trouble),
+                            "before to %1$s, because %1$s is unfit".formatted(order.get(0)),
+                            "alive of ip/192.168.0.1 took");
             web.mend(trouble, order.get(0));
             scene.awaitStatus(
                     "flip2",
@@ -66,13 +95,8 @@ class HealthTest {
         scene.assertNothingMovesFor(Duration.ofSeconds(3));
         scene.awaitProblem("flip2", "flip is unfit");
         scene.assertNeverOnTwoSince(begun);
-        assertThat(scene.ask("flip", "events", "--since", "1h"))
-                .containsSubsequence(
-                        "flip1 is unfit for ip: http",
-                        "before to flip1, because flip1 is unfit",
-                        "alive of ip/192.168.0.1 took",
-                        "is held back for 5 s",
-                        "is held back for 10 s");
+        assertThat(scene.ask("flip", "events"))
+                .containsSubsequence("is held back for 5 s", "is held back for 10 s");
     }
 
     @Test
@@ -140,22 +164,73 @@ class HealthTest {
         scene.awaitProblem("flip2", "flip is avoided for ip: command /usr/bin/yes y: no");
     }
 
+    /** The first try of the hung check lasts for longer than this test waits. */
     @Test
-    void theExamplePluginIsBuiltAsDocumentedAndKeepsDataAway() throws IOException {
-        scene.documented(Timings.DOCUMENTED).with("ip", "{'health': [{'plugin': 'free_space'}]}");
+    void checksThatHangForkOrPrintWithoutEndHoldUpNothingElse() throws IOException {
+        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        Path trouble = scene.agents().folder().resolve("trouble");
+        file.with(
+                "ip",
+                """
+                {'health': [
+                {'command': ['/bin/sh', '-c', 'sleep 600 & sleep 600'], 'interval': '5 min'},
+                {'command': '/usr/bin/yes y', 'timeout': 100, 'then': 'avoid'},
+                {'file': '%s', 'exists': false, 'interval': 200}]}
+                """
+                        .formatted(trouble));
+        scene.agents().startAll();
+        scene.awaitAllUp();
+
+        scene.assertNothingMovesFor(Duration.ofSeconds(3));
+        Files.createFile(trouble);
+
+        scene.awaitProblem("flip2", "flip is unfit for ip: file");
+    }
+
+    @Test
+    void aPluginHoldsDataAndReleaseCleansUpAfterAKilledAgent() throws IOException {
+        scene.documented(Timings.DOCUMENTED).driver("plugin/marks").policy("stop");
         Path folder = scene.agents().folder();
-        String documented =
-                Files.readString(Repository.root().resolve("docs/plugins.md"))
-                        .split("```(sh)?", 3)[1];
+        Files.writeString(folder.resolve("Marks.java"), MARKS.formatted(folder));
+        build(
+                """
+                mkdir -p build/META-INF/services plugins
+                echo Marks >build/META-INF/services/flip.plugin.Plugin
+                javac -cp /usr/lib/flip/lib/flip.jar -d build Marks.java
+                jar -cf plugins/marks.jar -C build .
+                """);
+        scene.agents().startAll();
+        Path first = folder.resolve("flip1-" + Scene.FIRST);
+        await().atMost(Scene.PATIENCE).until(() -> Files.exists(first));
+
+        scene.agents().agent("flip1").kill();
+        int released = scene.agents().release("flip1");
+
+        assertThat(released).isZero();
+        assertThat(first).doesNotExist();
+        await().atMost(Scene.PATIENCE)
+                .until(() -> Files.exists(folder.resolve("flip-" + Scene.FIRST)));
+    }
+
+    /** Runs commands that were written for an installed flip, in the folder of the agents. */
+    private void build(String commands) {
+        Path folder = scene.agents().folder();
         Command.run(
                 "sh",
                 "-ec",
-                "PATH=%s/bin:$PATH; cd %s; cp -r %s/examples ."
+                "PATH=%s/bin:$PATH; cd %s; cp -r %s/examples .\n"
                                 .formatted(
                                         System.getProperty("java.home"), folder, Repository.root())
-                        + documented
-                                .replace("/usr/lib/flip/lib", Repository.root() + "/agent/target")
+                        + commands.replace("/usr/lib/flip/lib", Repository.root() + "/agent/target")
                                 .replace("/etc/flip", folder.toString()));
+    }
+
+    @Test
+    void theExamplePluginIsBuiltAsDocumentedAndKeepsDataAway() throws IOException {
+        scene.documented(Timings.DOCUMENTED).with("ip", "{'health': [{'plugin': 'free_space'}]}");
+        build(
+                Files.readString(Repository.root().resolve("docs/plugins.md"))
+                        .split("```(sh)?", 3)[1]);
 
         Daemon fit = scene.agents().start("flip");
         scene.agents().start("flip2");

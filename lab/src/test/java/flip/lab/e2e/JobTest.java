@@ -123,6 +123,7 @@ class JobTest {
                 .as("without a pause of the host")
                 .allMatch(it -> it.alone() && it.accepted());
         pauseAndWakeTheJobFirst(owner);
+        assertThatTheEventsTellEachFault();
 
         List<Write> accepted = writes().stream().filter(Write::accepted).toList();
         assertThat(accepted).hasSizeGreaterThan(1000).extracting(Write::token).isSorted();
@@ -136,6 +137,25 @@ class JobTest {
                                 .values())
                 .as("the servers of each token")
                 .allMatch(it -> it.size() == 1);
+    }
+
+    private void assertThatTheEventsTellEachFault() {
+        assertThat(scene.ask("flip1", "events"))
+                .containsSubsequence(
+                        "the job ended by signal 9; it is started again",
+                        "the agent starts",
+                        "this process paused for",
+                        "the agent starts",
+                        "no lease: too few voters reached",
+                        "stop of ip/ip took",
+                        "this process paused for");
+        assertThat(scene.ask("flip", "events"))
+                .containsSubsequence(
+                        "flip1 is suspected: no round trip",
+                        "before to flip1, because flip1 is down",
+                        "start of ip/ip took",
+                        "before to flip, because flip1 came up",
+                        "stop of ip/ip took");
     }
 
     private void pauseAndWakeTheJobFirst(Host owner) throws IOException {

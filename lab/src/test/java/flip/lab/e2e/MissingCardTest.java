@@ -75,7 +75,7 @@ class MissingCardTest {
                                 .anyMatch(it -> it.contains("flip1 is unfit for ip")));
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
         scene.awaitStatus(
-                "flip1", status -> status.json().toString().contains("this host has no interface"));
+                "flip1", status -> status.json().toString().contains("flip1 has no interface"));
 
         scene.assertNothingMovesFor(Duration.ofSeconds(5));
         scene.crash("flip1");

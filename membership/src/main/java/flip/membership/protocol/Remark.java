@@ -53,6 +53,11 @@ public record Remark(ServerId server, String system, String word, String text) {
                 .orElse(Fitness.FIT);
     }
 
+    /** The text for readers on any server: it names the host that it speaks of. */
+    public String reason() {
+        return text.replace("this host", server.value());
+    }
+
     /** Sentence for people. */
     public String sentence() {
         return server
@@ -66,6 +71,6 @@ public record Remark(ServerId server, String system, String word, String text) {
                 }
                 + system
                 + ": "
-                + text;
+                + reason();
     }
 }
