@@ -37,6 +37,9 @@ final class BuiltInCheck {
     /** Process that was found last. To look at all of them each time would cost too much. */
     private volatile String pid = "self";
 
+    /** Made at the first try of an https check. Other checks do not pay for it. */
+    private volatile Optional<SSLSocketFactory> secureSockets = Optional.empty();
+
     private final HealthCheck check;
 
     BuiltInCheck(HealthCheck check) {
@@ -92,7 +95,7 @@ final class BuiltInCheck {
     }
 
     /** Reads only the status. So no answer can fill the heap. */
-    private static Optional<String> http(URI url) throws IOException {
+    private Optional<String> http(URI url) throws IOException {
         boolean secure = url.getScheme().equals("https");
         int usualPort = secure ? 443 : 80;
         String path =
@@ -116,8 +119,11 @@ final class BuiltInCheck {
         }
     }
 
-    private static Socket secured(Socket plain, String host) throws IOException {
-        SSLSocketFactory factory = (SSLSocketFactory) SSLSocketFactory.getDefault();
+    private Socket secured(Socket plain, String host) throws IOException {
+        if (secureSockets.isEmpty()) {
+            secureSockets = Optional.of(KnownAlgorithms.sockets());
+        }
+        SSLSocketFactory factory = secureSockets.orElseThrow();
         SSLSocket socket = (SSLSocket) factory.createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
