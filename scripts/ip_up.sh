@@ -83,7 +83,11 @@ add_options() {
 		setting $option
 		case $value in
 		*[!0-9A-Za-z_.:-]*) fail "\"$value\" is no $option: correct it in the config$of_system" ;;
-		?*) how="$option $value $how" ;;
+		?*)
+			# Programs take the first part of a label for an interface. The kernel loads a module for an unknown one.
+			[ "$option" != label ] || value=$(printf %.15s "$interface:${value##*:}")
+			how="$option $value $how"
+			;;
 		esac
 	done
 }

@@ -215,7 +215,7 @@ sub request {
     my $header = pack 'C C C C L', $v6 ? AF_INET6 : AF_INET, $place->{prefix}, $v6 ? NODAD : 0, $scope, $place->{index};
     my $body = $header . Flip::Netlink::attribute(IFA_LOCAL, $place->{bytes}) . Flip::Netlink::attribute(IFA_ADDRESS, $place->{bytes});
     return [$type, $flags, $body] if $type != NEW;
-    $body .= Flip::Netlink::attribute(IFA_LABEL, "$place->{label}\0") if $place->{label} && !$v6;
+    $body .= Flip::Netlink::attribute(IFA_LABEL, $place->label . "\0") if $place->{label} && !$v6;
     $body .= Flip::Netlink::attribute(IFA_FLAGS, pack 'L', NO_PREFIX_ROUTE | ($v6 ? NODAD : 0)) if $place->{noprefixroute};
     # Valid for ever, but never preferred: else the host's own IPv6 connections would come from this address, and break with it.
     $body .= Flip::Netlink::attribute(IFA_CACHEINFO, pack 'L4', 0, FOREVER, 0, 0) if !$place->{source};

@@ -66,6 +66,13 @@ sub options {
     );
 }
 
+# The label, behind the real name of the interface. Programs take that part for an interface, and the kernel loads a module for
+# a name that it does not know.
+sub label {
+    my ($self) = @_;
+    return substr name_of($self->{index}) . ':' . $self->{label} =~ s/.*:|[^\w.-]//gsar, 0, LONGEST_INTERFACE;
+}
+
 # A place from a list of the kernel, without a config.
 sub found {
     my ($class, $family, $bytes, $prefix, $index, $interface) = @_;

@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import flip.agent.admin.ShellWords;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.WatchedAddresses.Watched;
 import flip.agent.host.Interfaces;
@@ -186,8 +187,17 @@ final class LocalNetwork {
     }
 
     private static String stray(Watched each, String name) {
-        return "%s is on interface %s of this host, too, and flip does not remove it there: run `ip address del %s dev %s`"
-                .formatted(each.name(), name, each.address().getHostAddress(), name);
+        return "%s is on interface %s of this host, too, and flip does not remove it there: run `%s`"
+                .formatted(
+                        each.name(),
+                        name,
+                        ShellWords.line(
+                                "ip",
+                                "address",
+                                "del",
+                                each.address().getHostAddress(),
+                                "dev",
+                                name));
     }
 
     /** Whether an interface has only addresses that move, and no route leads out of it. */

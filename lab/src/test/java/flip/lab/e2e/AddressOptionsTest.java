@@ -26,7 +26,7 @@ class AddressOptionsTest {
                 scene.documented(Timings.DOCUMENTED)
                         .with(
                                 "ip",
-                                "{'config': {'interface': 'eth0', 'prefix': 24, 'label': 'eth0:web', 'scope': 'link', 'noprefixroute': true, 'source': true, 'rules': 'table 7, to 198.51.100.0/24 table 300 priority 50'}}");
+                                "{'config': {'interface': 'eth0', 'prefix': 24, 'label': 'dummy:web', 'scope': 'link', 'noprefixroute': true, 'source': true, 'rules': 'table 7, to 198.51.100.0/24 table 300 priority 50'}}");
         if (driver) {
             file.driver("ip_driver");
         }

@@ -226,4 +226,16 @@ class DriverNeighboursTest {
     private Netns client() {
         return scene.lab().hosts().client().namespace();
     }
+
+    @Test
+    void aLabelHasTheRealInterfaceAndNothingThatAShellWouldRun() {
+        SpokenDriver driver = scene.driver();
+
+        String answer =
+                driver.ask(
+                        "alive ip 192.168.0.1 {\"interface\": \"eth0\", \"label\": \"$(id>/a)0123456789\"}");
+
+        assertThat(answer).isEqualTo("ok");
+        assertThat(scene.host().namespace().ip("address")).contains(" eth0:ida0123456\n");
+    }
 }
