@@ -102,13 +102,13 @@ setting source
 is_source=$value
 how='preferred_lft 0'
 [ "$is_source" != true ] || how=
-add_options
 # No takeover can wait for duplicate address detection: the quorum has decided.
 [ "$family" = 4 ] || how="nodad $how"
 
 if [ $tool = ip ]; then
 	[ "$interface" != lo0 ] || linux_has lo0 || interface=lo
 	linux_has "$interface" || is_other_name || no_interface
+	add_options
 	announce_when_there
 	[ "$family" = 6 ] || [ "$prefix" = $single ] || [ "$is_source" = true ] || leave_subnet
 	take_at_once || if held_prefixes; then take; else no_json; fi
