@@ -20,6 +20,13 @@ final class StateTracker {
      */
     static final long SEQUENCE_BLOCK = 1L << 32;
 
+    /**
+     * Most sequence numbers that a start leaves out, at random. Two starts from one state, as after
+     * a restored backup, must not use the same numbers: recorded acks would grant a lease (I10).
+     * The numbers last for 50 million starts.
+     */
+    private static final long MOST_SKIPPED = 1L << 38;
+
     private final ArrayDeque<Effect.Persist> pending = new ArrayDeque<>();
     private PersistentState current;
     private PersistentState durable;
@@ -35,8 +42,7 @@ final class StateTracker {
     }
 
     /**
-     * Starts with the state from the disk and the next block of sequence numbers, or with a new
-     * state.
+     * Starts with the state from the disk and a new block of sequence numbers, or with a new state.
      */
     static StateTracker of(Optional<PersistentState> remembered, RandomGenerator random) {
         StateTracker stateTracker =
@@ -49,7 +55,11 @@ final class StateTracker {
                                                 PossibleHoldings.OF_NEW_SERVER,
                                                 RecoveryOrder.NONE)));
         remembered.ifPresent(
-                state -> stateTracker.sequenceLimit(state.sequenceLimit() + SEQUENCE_BLOCK));
+                state ->
+                        stateTracker.sequenceLimit(
+                                state.sequenceLimit()
+                                        + random.nextLong(MOST_SKIPPED)
+                                        + SEQUENCE_BLOCK));
         return stateTracker;
     }
 

@@ -41,7 +41,7 @@ final class Conversation {
     private final TreeMap<String, ClusterConfig> files = new TreeMap<>();
     final Texts texts = new Texts();
     private final TreeMap<String, Membership> running = new TreeMap<>();
-    private final TreeMap<String, PersistentState> disks = new TreeMap<>();
+    final TreeMap<String, PersistentState> disks = new TreeMap<>();
     private final TreeMap<String, Long> durable = new TreeMap<>();
     private final ListMultimap<String, Effect.Send> waiting = ArrayListMultimap.create();
     private final TreeMap<String, Integer> starts = new TreeMap<>();

@@ -12,6 +12,7 @@ import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -20,6 +21,7 @@ import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Rare cases. Each of them once stopped, delayed or flooded a cluster. */
@@ -152,6 +154,27 @@ final class RareCasesTest {
         for (Letter ack : recorded) {
             restored.runFor(Duration.ofMillis(40)).arrives(ack);
             assertThat(restored.isLeased("a")).isFalse();
+        }
+    }
+
+    @Test
+    void recordedMessagesGiveNoLeaseToAServerWithARestoredDisk() {
+        List<Letter> recorded = new ArrayList<>();
+        Conversation cluster = of("a", "b", "c").crash("a");
+        Map<String, PersistentState> backup = Map.copyOf(cluster.disks);
+        cluster.lose(letter -> !recorded.add(letter)).start("a").runFor(SECOND.multipliedBy(2));
+        assertThat(cluster.isLeased("a")).isTrue();
+        List<Letter> toA = recorded.stream().filter(it -> it.to().equals("a")).toList();
+
+        cluster.crash("a").isolate("a").runFor(SECOND);
+        cluster.disks.compute("a", (name, newer) -> backup.get(name));
+        cluster.start("a");
+
+        for (int millis = 0; millis < 500; millis++) {
+            toA.forEach(cluster.runFor(Duration.ofMillis(1))::arrives);
+            assertThat(cluster.isLeased("a")).isFalse();
+            assertThat(cluster.get("a").members(cluster.now()).values())
+                    .noneMatch(MemberStatus::reached);
         }
     }
 

@@ -7,7 +7,7 @@ package flip.membership.protocol;
  * @param identity random number that stands for this server with this disk; never 0
  * @param incarnation highest incarnation that the server used, or that a last will of it names
  * @param sequenceLimit every message so far has a lower sequence number, and the next start begins
- *     here
+ *     here or later
  * @param knownView newest view that the server knows to be chosen
  * @param promised lowest ballot that the server still accepts, in the generation of the known view
  * @param acceptedBallot ballot of the view that the server accepted last, in that generation
