@@ -32,7 +32,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The plugins of this host. One that throws or hangs is switched off. Thread-safe. */
+/**
+ * The plugins of this host. One that throws is switched off until the agent restarts. One that
+ * hangs is switched off until its call returns, because the network may have been the cause.
+ * Thread-safe.
+ */
 public final class Plugins {
     /** Time to load a jar, and for a call of a listener. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -45,11 +49,19 @@ public final class Plugins {
     /** Why a plugin, or a jar, is switched off. */
     private final Map<String, String> off = new ConcurrentSkipListMap<>();
 
+    /** A sentence for each plugin whose last call took too long. */
+    private final Map<String, String> late = new ConcurrentSkipListMap<>();
+
+    /** Calls that have not returned. */
+    private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+
     /** Plugins and data for which a call has not returned. */
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
     /** Thread of each call of a driver that is not cancelled, by the id of its run. */
     private final Map<Long, Thread> working = new ConcurrentHashMap<>();
+
+    private record Call(String name, Thread thread, long dueNanos) {}
 
     private Plugins() {}
 
@@ -61,6 +73,9 @@ public final class Plugins {
                 plugins.call(name, LIMIT, () -> in(folder, name))
                         .orElse(Map.of())
                         .forEach(plugins::add);
+                if (plugins.late.remove(name) != null) {
+                    plugins.switchOff(name, "it did not load within " + LIMIT.toSeconds() + " s");
+                }
             }
         }
         return plugins;
@@ -96,9 +111,9 @@ public final class Plugins {
         }
     }
 
-    /** A sentence for each plugin that is switched off. */
+    /** A sentence for each plugin that is switched off, or late. */
     public List<String> problems() {
-        return List.copyOf(off.values());
+        return Stream.concat(off.values().stream(), late.values().stream()).toList();
     }
 
     /** Tells why there is no such health check; empty if there is one. */
@@ -115,7 +130,7 @@ public final class Plugins {
         }
         // A slow target must not switch off the driver of the same plugin.
         String part = name + " (check)";
-        return off.containsKey(name) || off.containsKey(part)
+        return off.containsKey(name) || isOff(part)
                 ? Optional.empty()
                 : call(part, limit, () -> check.failure(system)).flatMap(it -> it);
     }
@@ -132,7 +147,7 @@ public final class Plugins {
     private void tell(String name, Consumer<Plugin.Listener> news) {
         String part = name + " (listener)";
         if (!off.containsKey(name)
-                && !off.containsKey(part)
+                && !isOff(part)
                 && byName.get(name) instanceof Plugin.Listener listener) {
             call(part, LIMIT, Executors.callable(() -> news.accept(listener), true));
         }
@@ -157,8 +172,15 @@ public final class Plugins {
 
     private Optional<String> drive(Plugin.Driver driver, ScriptRun run, String what) {
         String datum = run.arguments().get(0);
+        // I3: an alive that hangs may still acquire the datum, so no down may succeed before it.
+        if (!busy.add(what)) {
+            return Optional.of("an earlier call for this datum has not returned");
+        }
         working.put(run.id(), Thread.currentThread());
         try {
+            if (Thread.currentThread().isInterrupted()) {
+                return Optional.of("ended early"); // A later call may have overtaken this one.
+            }
             return run.releases()
                     ? driver.down(datum, run.environment())
                     : driver.alive(datum, run.environment());
@@ -182,8 +204,7 @@ public final class Plugins {
         if (run.leaseLeft().get().isNegative()) {
             return new RunOutcome.Unleased(Duration.ZERO, "the lease is over");
         }
-        // I3: an alive that hangs may still acquire the datum, so no down may succeed before it.
-        if ((off.containsKey(name) && !run.releases()) || !busy.add(what)) {
+        if ((isOff(name) && !run.releases()) || busy.contains(what)) {
             return new RunOutcome.NotStarted("plugin " + name + " is switched off");
         }
         Stopwatch watch = Stopwatch.createStarted();
@@ -199,15 +220,42 @@ public final class Plugins {
     /** Returns the result of a call; empty if there is none. */
     private <T> Optional<T> call(String name, Duration limit, Callable<T> task) {
         try {
-            return Threads.within(limit, () -> Optional.of(task.call()));
+            long dueNanos = System.nanoTime() + limit.toNanos();
+            T result = Threads.within(limit, () -> noted(name, dueNanos, task));
+            if (!isOff(name) && late.remove(name) != null) {
+                log.info("plugin {} answers in time again", name);
+            }
+            return Optional.of(result);
         } catch (ExecutionException e) {
             switchOff(name, String.valueOf(e.getCause()));
         } catch (TimeoutException e) {
-            switchOff(name, "it did not answer within " + limit.toMillis() + " ms");
+            String sentence =
+                    "plugin %s is switched off while a call hangs: it did not answer within %d ms"
+                            .formatted(name, limit.toMillis());
+            if (late.putIfAbsent(name, sentence) == null) {
+                log.error("{}", sentence);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return Optional.empty();
+    }
+
+    private <T> T noted(String name, long dueNanos, Callable<T> task) throws Exception {
+        Call call = new Call(name, Thread.currentThread(), dueNanos);
+        calls.add(call);
+        try {
+            return Objects.requireNonNull(task.call(), "it returned null");
+        } finally {
+            calls.remove(call);
+        }
+    }
+
+    private boolean isOff(String name) {
+        long now = System.nanoTime();
+        return off.containsKey(name)
+                || calls.stream()
+                        .anyMatch(it -> it.name().equals(name) && now - it.dueNanos() >= 0);
     }
 
     private void switchOff(String name, String why) {

@@ -103,10 +103,32 @@ class PluginsTest {
 
         assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Failed.class);
         assertThat(run(plugins, true)).isInstanceOf(RunOutcome.NotStarted.class);
+        assertThat(run(plugins, false).reason()).isEqualTo("plugin slow is switched off");
         answer.complete(Optional.empty());
 
         await().until(() -> run(plugins, true) instanceof RunOutcome.Succeeded);
-        assertThat(run(plugins, false).reason()).isEqualTo("plugin slow is switched off");
+        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
+        assertThat(plugins.problems()).isEmpty();
+    }
+
+    @Test
+    void aLateCheckIsOffOnlyUntilItsCallReturns() {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        AtomicInteger calls = new AtomicInteger();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add(
+                "slow",
+                new Doing(
+                        "slow",
+                        () -> calls.incrementAndGet() == 1 ? answer.join() : Optional.of("cold")));
+
+        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        assertThat(plugins.problems()).singleElement().asString().contains("while a call hangs");
+        answer.complete(Optional.empty());
+
+        await().until(() -> plugins.failure("slow", "web", LIMIT).equals(Optional.of("cold")));
+        assertThat(plugins.problems()).isEmpty();
     }
 
     @Test
