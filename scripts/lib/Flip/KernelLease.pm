@@ -64,11 +64,15 @@ sub text {
         . "\tchain outgoing {\n\t\ttype filter hook egress device \"$interface\" priority -300;\n" . $jumps->(qw(from4 says4 from6)) . "\t}\n}\n";
 }
 
-# Why this host has no kernel leases, '' if it has. Leaves nothing behind.
+# Why this host has no kernel leases, '' if it may have them. Leaves nothing behind. Only a missing or old `nft` or kernel counts.
+# A busy host must not lose the protection until the driver restarts: each `alive` tries again, and fails without a lease.
 sub why_not {
     my ($filter) = @_;
     my $table = "$filter->{tag}_try";
-    return $filter->run(text($table, 'lo') . "delete table netdev $table\n", Flip::Nftables::FIRST);
+    my $wrong = $filter->run(text($table, 'lo') . "delete table netdev $table\n", Flip::Nftables::FIRST);
+    return $wrong if $wrong =~ /is not here|not supported|No such file|Invalid argument|unknown chain hook|syntax error/;
+    warn "ip_driver: the trial of a kernel lease failed: $wrong\n" if $wrong ne '';
+    return '';
 }
 
 # Guards these addresses, too, and renews the lease of all until that time. Returns an error text, '' for success. After an

@@ -290,6 +290,14 @@ class KernelLeaseTest {
                 "};");
     }
 
+    @Test
+    void aKernelWithoutTheEgressHookHoldsAddressesWithout() {
+        assertHoldsWithout(
+                "*Flip::Nftables::run = sub {",
+                "    return 'nft failed: Error: Could not process rule: Operation not supported';",
+                "};");
+    }
+
     private void assertHoldsWithout(String... change) {
         SpokenDriver driver = scene.start(scene.changed(change));
 
@@ -303,21 +311,14 @@ class KernelLeaseTest {
     }
 
     @Test
-    void anNftThatHangsHoldsUpNeitherTheGreetingNorTheRest() throws IOException {
+    void anNftThatHangsAtTheStartLeavesNoAddressUnprotected() throws IOException {
         Map<String, String> environment = scene.withNftThatMayHang();
         Path hang = Files.createFile(folder.resolve("hang"));
 
-        SpokenDriver without = scene.start(environment);
-        assertThat(without.next()).isEqualTo("hello 1 will kernel_lease=none");
-        without.hangUp();
-        assertThat(without.exitCode()).isZero();
-
-        Files.delete(hang);
         SpokenDriver driver = scene.start(environment);
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
         long unused = driver.renew("ip", LONG);
-        Files.createFile(hang);
-        assertThat(driver.ask(ALIVE)).isEqualTo("failed no kernel lease: nft did not end");
+        assertThat(driver.ask(ALIVE)).startsWith("failed no kernel lease: ");
         assertThat(scene.addresses()).isEmpty();
         Files.delete(hang);
         // On a machine that is busy the one that was killed is not gone at once.
