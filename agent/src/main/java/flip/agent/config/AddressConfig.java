@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.net.InetAddresses;
 import flip.agent.config.json.Json;
@@ -75,6 +76,18 @@ public final class AddressConfig {
                             + " \"default via 192.0.2.1 table 100\". Only via, table, metric and"
                             + " onlink are known.");
         }
+    }
+
+    /** Checks the keys that a system takes from {@code cluster.config}, and that its tools read. */
+    static void checkInherited(Json.Members shared, Json.Members own, Problems problems) {
+        ImmutableList<Json.Member> read =
+                shared.members().stream()
+                        .filter(
+                                it ->
+                                        CONFIG.known().contains(it.key())
+                                                && own.find(it.key()).isEmpty())
+                        .collect(ImmutableList.toImmutableList());
+        check(new Json.Members(shared.position(), read), problems);
     }
 
     private static void checkOptions(JsonFields config) {

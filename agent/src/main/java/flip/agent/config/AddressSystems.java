@@ -15,9 +15,12 @@ import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -44,11 +47,17 @@ final class AddressSystems {
      */
     private static final int MOST_BY_SCRIPT = 200;
 
+    /** Processor time of one {@code ip_down}. On a busy host, 50 of them took 0.9 s. */
+    private static final Duration RELEASE_BY_SCRIPT = Duration.ofMillis(20);
+
     private final Json.Members root;
     private final Problems problems;
     private final ImmutableList<ServerEntry> servers;
     private final Multimap<InetAddress, Use> uses = ArrayListMultimap.create();
     private final Set<String> withoutInterface = new HashSet<>();
+
+    /** Addresses of the systems so far that scripts must release within the guard. */
+    private int releasedByScript;
 
     /**
      * Use of an address.
@@ -64,7 +73,12 @@ final class AddressSystems {
         this.servers = servers;
     }
 
-    void check() {
+    /**
+     * Checks all systems.
+     *
+     * @param catalog empty if the file has other errors
+     */
+    void check(Optional<Catalog> catalog) {
         // An agent would remove its server's own address at the start, and lose its network.
         for (Json.Member server : root.object("servers").members()) {
             server.value()
@@ -89,7 +103,13 @@ final class AddressSystems {
                             .flatMap(Json::scalar)
                             .filter(AddressSystems::isTool)
                             .isPresent()) {
+                int before = uses.size();
                 checkSystem(system.key(), spec, cluster.object("config"));
+                int count = uses.size() - before;
+                spec.find("alive")
+                        .ifPresent(
+                                alive ->
+                                        checkCount(system.key(), count, alive.position(), catalog));
             }
         }
     }
@@ -102,6 +122,7 @@ final class AddressSystems {
     private void checkSystem(String system, Json.Members spec, Json.Members shared) {
         Json.Members own = spec.object("config");
         AddressConfig.check(own, problems);
+        AddressConfig.checkInherited(shared, own, problems);
         Json.Members config = CanonicalJson.merged(shared, own);
         ImmutableMap.Builder<ServerId, Json.Members> configs = ImmutableMap.builder();
         for (ServerEntry server : servers) {
@@ -111,15 +132,33 @@ final class AddressSystems {
                 configs.put(server.id(), CanonicalJson.merged(config, overrides));
             }
         }
-        int before = uses.size();
         checkData(system, spec.items("data"), configs.buildOrThrow());
-        int count = uses.size() - before;
-        if (count > MOST_BY_SCRIPT && spec.find("alive").isPresent()) {
+    }
+
+    /** Warns of more addresses than scripts can handle. */
+    private void checkCount(
+            String system, int count, SourcePosition position, Optional<Catalog> catalog) {
+        String remedy =
+                "Write \"driver\": \"ip_driver\" in place of \"alive\" and \"down\". It moves"
+                        + " thousands in a few seconds.";
+        if (count > MOST_BY_SCRIPT) {
             problems.warning(
-                    spec.find("alive").orElse(spec).position(),
+                    position,
                     count + " addresses of system " + system + " are too many for scripts",
-                    "Write \"driver\": \"ip_driver\" in place of \"alive\" and \"down\". It moves"
-                            + " thousands in a few seconds.");
+                    remedy);
+        } else if (servers.size() > 1
+                && catalog.map(it -> it.systems().get(system))
+                        .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
+                        .isPresent()) {
+            releasedByScript += count;
+            Duration guard = catalog.orElseThrow().configuration().timing().guard();
+            if (RELEASE_BY_SCRIPT.multipliedBy(releasedByScript).compareTo(guard) > 0) {
+                problems.warning(
+                        position,
+                        "scripts may not release %d addresses within the guard of %s: an address then has two owners"
+                                .formatted(releasedByScript, Durations.spelled(guard)),
+                        remedy);
+            }
         }
     }
 

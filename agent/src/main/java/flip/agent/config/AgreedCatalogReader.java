@@ -44,7 +44,7 @@ public record AgreedCatalogReader(ServerId self) implements CatalogReader {
                             ImmutableList<ServerEntry> servers = cluster.servers();
                             Optional<Catalog> catalog = cluster.catalog(servers, self);
                             if (isNew) {
-                                new AddressSystems(fields, servers).check();
+                                new AddressSystems(fields, servers).check(catalog);
                             }
                             return catalog.filter(it -> !problems.hasErrors());
                         })

@@ -68,6 +68,34 @@ class ReportTest {
         assertThat(Fixtures.problems(withAddresses(201, "\"driver\": \"ip_driver\""))).isEmpty();
     }
 
+    @Test
+    void moreAddressesThanScriptsReleaseWithinTheGuardAreAWarning() {
+        String stop = ", \"no_quorum_policy\": \"stop\"";
+
+        assertThat(problemsOfTwoServers(19, SCRIPTS + stop))
+                .contains("scripts may not release 19 addresses within the guard of 375 ms");
+        assertThat(problemsOfTwoServers(18, SCRIPTS + stop)).doesNotContain("guard");
+        assertThat(problemsOfTwoServers(19, SCRIPTS)).doesNotContain("guard");
+        assertThat(problemsOfTwoServers(19, "\"driver\": \"ip_driver\"" + stop))
+                .doesNotContain("guard");
+    }
+
+    private static String problemsOfTwoServers(int addresses, String tool) {
+        String second =
+                "\"servers\": {\"b\": {\"ip\": \"10.0.0.2\", \"port\": 2200, \"systems\": [\"ip\"]}, ";
+        return Fixtures.problems(withAddresses(addresses, tool).replace("\"servers\": {", second));
+    }
+
+    @Test
+    void theConfigOfTheClusterIsCheckedAsFarAsAddressesInheritIt() {
+        String shared =
+                "\"cluster\": {\"config\": {\"label\": \"x y\", \"colour\": 1, \"interface\": \"a/b\"}, ";
+
+        assertThat(Fixtures.problems(withAddresses(1, SCRIPTS).replace("\"cluster\": {", shared)))
+                .contains("\"x y\" is no value for label")
+                .doesNotContain("no effect", "name of an interface");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "10.0.0.0/24, true",

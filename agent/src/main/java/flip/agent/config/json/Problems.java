@@ -4,6 +4,7 @@ import static java.util.Comparator.comparing;
 
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /** Problems found in one file so far. */
@@ -59,7 +60,8 @@ public final class Problems {
 
     /** All problems, in the order of the file. */
     public ImmutableList<Problem> all() {
-        return ImmutableList.sortedCopyOf(comparing(Problem::position), found);
+        // A key that several systems inherit is checked for each.
+        return ImmutableList.sortedCopyOf(comparing(Problem::position), new LinkedHashSet<>(found));
     }
 
     private void add(
