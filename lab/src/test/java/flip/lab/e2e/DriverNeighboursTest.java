@@ -129,34 +129,29 @@ class DriverNeighboursTest {
     /** A reset waits for the lock of the socket, and any user can hold that. */
     @Test
     void aResetThatHangsKeepsNeitherTheAddressNorTheLock() {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
-                                "open STDERR, '>', '%s';".formatted(log()),
-                                "*Flip::Connections::reset_all = sub {",
-                                "    exit if fork; # Like a process in the kernel, this outlives KILL.",
-                                "    select undef, undef, undef, 0.1 while -d '%s';"
-                                        .formatted(folder),
-                                "};"));
-        assertThat(driver.next()).startsWith("hello ");
-        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+        assertReleasesWith(
+                """
+                *Flip::Connections::reset_all = sub {
+                    exit if fork; # Like a process in the kernel, this outlives KILL.
+                    select undef, undef, undef, 0.1 while -d '%s';
+                };"""
+                        .formatted(folder));
 
-        assertThat(driver.ask("down ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-        driver.hangUp();
-
-        assertThat(scene.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
-        assertThat(driver.exitCode()).isZero();
         assertThat(log()).content().contains("connections were not reset in time");
         assertThat(scene.start(Map.of()).next()).startsWith("hello ");
     }
 
     @Test
     void aDriverThatCannotForkReleasesTheAddressAndSaysThatItResetNothing() {
+        assertReleasesWith("BEGIN { *CORE::GLOBAL::fork = sub () { $! = 11; undef } }");
+
+        assertThat(log()).content().contains("connections were not reset, so");
+    }
+
+    /** Has a driver with that change in its code acquire an address, release it, and end. */
+    private void assertReleasesWith(String change) {
         SpokenDriver driver =
-                scene.start(
-                        scene.changed(
-                                "open STDERR, '>', '%s';".formatted(log()),
-                                "BEGIN { *CORE::GLOBAL::fork = sub () { $! = 11; undef } }"));
+                scene.start(scene.changed("open STDERR, '>', '%s';".formatted(log()), change));
         assertThat(driver.next()).startsWith("hello ");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
@@ -165,7 +160,6 @@ class DriverNeighboursTest {
 
         assertThat(driver.exitCode()).isZero();
         assertThat(scene.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
-        assertThat(log()).content().contains("connections were not reset, so");
     }
 
     private Path log() {
