@@ -15,6 +15,7 @@ import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
 import flip.agent.health.Plugins;
 import flip.agent.health.ProgramRunner;
+import flip.agent.host.ShellWords;
 import flip.agent.orders.ClusterKeys;
 import flip.agent.orders.OrderDesk;
 import flip.agent.orders.ThisHost;
@@ -228,7 +229,7 @@ final class Agent {
                     admin = Optional.of(AdminServer.bind(adminSockets(), agentAdminSource));
                     WarmUpCluster.begin();
                 }
-                log.info("ready; `flip status -s {}`", admin.get().socket());
+                log.info("ready; `flip status -s {}`", ShellWords.quoted(admin.get().socket()));
                 Optional<NodeExit> nodeExit = endingOf(running);
                 if (nodeExit.isEmpty()) {
                     return LEFT_AT_ONCE;

@@ -1,6 +1,7 @@
 package flip.agent.admin;
 
 import com.google.common.collect.Lists;
+import flip.agent.host.ShellWords;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Remark;
 import flip.membership.protocol.ServerId;

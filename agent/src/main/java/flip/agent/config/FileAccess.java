@@ -1,5 +1,6 @@
 package flip.agent.config;
 
+import flip.agent.host.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -112,9 +113,14 @@ public record FileAccess(Path path, int owner, int group, int mode) {
 
     /** Command that leaves no other user a way to change the file. */
     public String remedy() {
-        String chmod = "chmod go-w " + path;
+        String chmod = "chmod go-w " + ShellWords.quoted(path);
         return isForeign()
-                ? "chown -h " + System.getProperty("user.name") + " " + path + " && " + chmod
+                ? "chown -h "
+                        + System.getProperty("user.name")
+                        + " "
+                        + ShellWords.quoted(path)
+                        + " && "
+                        + chmod
                 : chmod;
     }
 

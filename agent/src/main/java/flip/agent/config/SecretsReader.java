@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.host.ShellWords;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -73,7 +74,9 @@ final class SecretsReader {
                                                                 ? "change "
                                                                 : "read the key in ")
                                                         + open,
-                                                "Run `chmod 600 " + which + "`."));
+                                                "Run `chmod 600 "
+                                                        + ShellWords.quoted(which)
+                                                        + "`."));
     }
 
     private Optional<SharedSecrets> several() {
@@ -162,7 +165,7 @@ final class SecretsReader {
                 "the key file " + keyFile + " " + fault,
                 "It must have one line with the key, and be readable only by the agent's user: `chmod"
                         + " 600 "
-                        + keyFile
+                        + ShellWords.quoted(keyFile)
                         + "`. "
                         + REMEDY);
         return Optional.empty();

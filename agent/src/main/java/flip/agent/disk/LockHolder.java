@@ -1,5 +1,6 @@
 package flip.agent.disk;
 
+import flip.agent.host.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,9 @@ final class LockHolder {
                 }
             }
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return "run `fuser " + file + "` to see which"; // Not Linux, or no such file.
+            return "run `fuser "
+                    + ShellWords.quoted(file)
+                    + "` to see which"; // Not Linux, or no such file.
         }
         return "a process of another host or container"; // The kernel lists no others.
     }

@@ -1,4 +1,4 @@
-/** Questions about this host, for the agent and for commands. */
+/** Questions about this host, and command lines for its shell, for the agent and for commands. */
 @NullMarked
 package flip.agent.host;
 

@@ -1,6 +1,6 @@
 package flip.agent.orders;
 
-import static flip.agent.admin.ShellWords.flip;
+import static flip.agent.host.ShellWords.flip;
 
 import flip.agent.admin.Explanation;
 import flip.agent.admin.OrderRequest;

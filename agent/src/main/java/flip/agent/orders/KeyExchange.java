@@ -1,6 +1,6 @@
 package flip.agent.orders;
 
-import static flip.agent.admin.ShellWords.flip;
+import static flip.agent.host.ShellWords.flip;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Uninterruptibles;

@@ -2,13 +2,13 @@ package flip.agent.orders;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
-import flip.agent.admin.ShellWords;
 import flip.agent.config.ConfigEdit;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.disk.DataDirRefused;
 import flip.agent.disk.SideFile;
 import flip.agent.host.Interfaces;
+import flip.agent.host.ShellWords;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.OutputLines;
 import flip.agent.script.ScriptFolders.Found;

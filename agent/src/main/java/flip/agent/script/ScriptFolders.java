@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.host.ShellWords;
 import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,19 +117,19 @@ public final class ScriptFolders {
                         "the folder of script "
                                 + file
                                 + " belongs to another user: run chown root "
-                                + folder);
+                                + ShellWords.quoted(folder));
     }
 
     private Found inFolder(Path folder, Path file) {
         if (isOpen(folder)) {
             return new Found.Nothing(
                     "everybody may write into the folder of scripts %s: run chmod o-w %s"
-                            .formatted(folder, folder));
+                            .formatted(folder, ShellWords.quoted(folder)));
         }
         if (!isTrusted(file)) {
             return new Found.Nothing(
                     "script %s belongs to neither root nor the owner of the configuration: run chown root %s"
-                            .formatted(file, file));
+                            .formatted(file, ShellWords.quoted(file)));
         }
         return check(file);
     }
@@ -191,12 +192,16 @@ public final class ScriptFolders {
         }
         if (!Files.isExecutable(file)) {
             return new Found.Nothing(
-                    "script %s is not executable: run chmod a+rx %s".formatted(file, file));
+                    "script %s is not executable: run chmod a+rx %s"
+                            .formatted(file, ShellWords.quoted(file)));
         }
         if (!Files.isReadable(file)) {
             return new Found.Nothing(
                     "script %s cannot be read by user %s: run chmod a+rx %s"
-                            .formatted(file, System.getProperty("user.name"), file));
+                            .formatted(
+                                    file,
+                                    System.getProperty("user.name"),
+                                    ShellWords.quoted(file)));
         }
         if (file.toFile().length()
                 == 0) { // A full disk leaves one, and a shell is content with it.
@@ -204,7 +209,8 @@ public final class ScriptFolders {
         }
         if (isOpen(file)) {
             return new Found.Nothing(
-                    "everybody may write to script %s: run chmod o-w %s".formatted(file, file));
+                    "everybody may write to script %s: run chmod o-w %s"
+                            .formatted(file, ShellWords.quoted(file)));
         }
         return new Found.Script(file);
     }

@@ -35,6 +35,13 @@ class ScriptFoldersTest {
     }
 
     @Test
+    void aSuggestedCommandQuotesTheName() throws IOException {
+        Path file = Files.createFile(first.resolve("$(id)"));
+
+        assertThat(folders.find("$(id)").toString()).contains("run chmod a+rx '" + file + "'");
+    }
+
+    @Test
     void anEarlierFolderComesBeforeALaterOne() throws IOException {
         script(second.resolve("ip_up"));
         assertFound("ip_up", second.resolve("ip_up"));

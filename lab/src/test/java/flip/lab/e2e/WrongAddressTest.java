@@ -26,9 +26,10 @@ class WrongAddressTest {
         awaitProblem("flip1", "six/" + SIX + " may answer nobody");
 
         Netns owner = scene.host("flip1").namespace();
-        owner.ip("link", "add", "bridge", "type", "bridge");
-        owner.ip("address", "add", FIRST + "/32", "dev", "bridge");
-        awaitProblem("flip1", FIRST + " is on interface bridge of this host, too");
+        owner.ip("link", "add", "$(id)", "type", "bridge");
+        owner.ip("address", "add", FIRST + "/32", "dev", "$(id)");
+        awaitProblem("flip1", FIRST + " is on interface $(id) of this host, too");
+        awaitProblem("flip1", "run `ip address del " + FIRST + " dev '$(id)'`");
 
         // As on the servers behind a load balancer, where nobody has set arp_ignore.
         Netns standby = scene.host("flip2").namespace();

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import flip.agent.config.WatchedAddresses;
 import flip.agent.host.Interfaces;
+import flip.agent.host.ShellWords;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -61,7 +62,9 @@ final class InterfaceCheck {
                     Finding.warn(
                             check,
                             "has no carrier, so other servers hold system " + system.name(),
-                            "look at its cable, or run `ip link set dev " + name + " up`"));
+                            "look at its cable, or run `ip link set dev "
+                                    + ShellWords.quoted(name)
+                                    + " up`"));
         }
         // The kernel drops all routes of an interface together with its last IPv4 address.
         if (!moving.isEmpty() && !name.equals("lo") && !hasOwnAddress(main.get())) {

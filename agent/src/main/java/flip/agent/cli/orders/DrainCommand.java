@@ -2,9 +2,9 @@ package flip.agent.cli.orders;
 
 import flip.agent.admin.OrderAnswer;
 import flip.agent.admin.OrderRequest;
-import flip.agent.admin.ShellWords;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.host.ShellWords;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -1,8 +1,9 @@
-package flip.agent.admin;
+package flip.agent.host;
 
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Iterables;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,11 @@ public final class ShellWords {
                 .filter(word -> !word.isEmpty())
                 .map(ShellWords::quoted)
                 .collect(joining(" "));
+    }
+
+    /** Quotes a path that a shell would change. Another user may have chosen its name. */
+    public static String quoted(Path path) {
+        return quoted(path.toString());
     }
 
     /** Quotes a word that a shell would change. */
