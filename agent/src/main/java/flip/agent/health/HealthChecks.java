@@ -28,6 +28,8 @@ public final class HealthChecks {
 
     private final Map<Key, Future<?>> running = new HashMap<>();
     private final Map<String, SystemHealth> systems = new TreeMap<>();
+    private final HttpsChecks https =
+            new HttpsChecks(System.getenv().getOrDefault("FLIP_JAVA_OPTIONS", ""));
     private boolean begun;
     private Revision revision = Revision.FIRST;
     private final NodeAccess node;
@@ -60,6 +62,9 @@ public final class HealthChecks {
             Objects.requireNonNull(running.remove(key)).cancel(true);
             of(key.system()).forget(key);
         }
+        if (running.keySet().stream().noneMatch(HealthChecks::isHttps)) {
+            https.stop();
+        }
         begun = true;
     }
 
@@ -76,7 +81,8 @@ public final class HealthChecks {
                         new Event.Checked(
                                 key.system(), unknown, key.check() + ": not checked yet"));
         CheckState state = new CheckState(key.system(), key.check());
-        return new RunningCheck(key.check(), attempt(key))
+        return new RunningCheck(
+                        key.check(), isHttps(key) ? https::prepare : Optional::empty, attempt(key))
                 .begin(
                         failure ->
                                 node.execute(
@@ -89,12 +95,20 @@ public final class HealthChecks {
 
     private Supplier<Optional<String>> attempt(Key key) {
         HealthCheck check = key.check();
+        if (isHttps(key)) {
+            return () -> https.failure(check.target(), check.timeout());
+        }
         return switch (check.kind()) {
             case COMMAND -> () -> command(key);
             case PLUGIN ->
                     () -> node.plugins().failure(check.target(), key.system(), check.timeout());
             default -> new BuiltInCheck(check)::failure;
         };
+    }
+
+    private static boolean isHttps(Key key) {
+        return key.check().kind() == HealthCheck.Kind.HTTP
+                && HttpGet.isSecure(key.check().target());
     }
 
     private Optional<String> command(Key key) {
@@ -140,5 +154,6 @@ public final class HealthChecks {
     public void stop() {
         running.values().forEach(it -> it.cancel(true));
         running.clear();
+        https.stop();
     }
 }

@@ -17,10 +17,20 @@ final class RunningCheck {
 
     private final Semaphore open = new Semaphore(MOST_OPEN);
     private final HealthCheck check;
+    private final Supplier<Optional<String>> preparation;
     private final Supplier<Optional<String>> attempt;
 
-    RunningCheck(HealthCheck check, Supplier<Optional<String>> attempt) {
+    /**
+     * A check that has not begun. Both tasks return why they fail.
+     *
+     * @param preparation comes before each try, and does not count for its timeout
+     */
+    RunningCheck(
+            HealthCheck check,
+            Supplier<Optional<String>> preparation,
+            Supplier<Optional<String>> attempt) {
         this.check = check;
+        this.preparation = preparation;
         this.attempt = attempt;
     }
 
@@ -43,6 +53,10 @@ final class RunningCheck {
 
     private Optional<String> failure() throws InterruptedException {
         try {
+            Optional<String> unprepared = preparation.get();
+            if (unprepared.isPresent()) {
+                return unprepared;
+            }
             // A plugin that hangs is switched off, and does not make the server unfit.
             return check.kind() == HealthCheck.Kind.PLUGIN
                     ? attempt.get()

@@ -106,7 +106,10 @@ class HealthCheckTest {
         Queue<Optional<String>> results = new ConcurrentLinkedQueue<>();
 
         Future<?> running =
-                new RunningCheck(check(Kind.FILE, "/x", Duration.ofMillis(20)), answer::join)
+                new RunningCheck(
+                                check(Kind.FILE, "/x", Duration.ofMillis(20)),
+                                Optional::empty,
+                                answer::join)
                         .begin(results::add);
         await().until(() -> results.contains(Optional.of("8 earlier tries still hang")));
         answer.complete(Optional.empty());

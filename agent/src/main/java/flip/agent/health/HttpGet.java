@@ -1,0 +1,74 @@
+package flip.agent.health;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * The request of an http check. It may block until its thread is interrupted. Only {@link
+ * HttpsWorker} may use it for https.
+ */
+final class HttpGet {
+    private static final Pattern STATUS = Pattern.compile("HTTP/\\d\\.\\d (\\d{3})");
+    private static final int STATUS_BYTES = "HTTP/1.1 200".length();
+
+    private HttpGet() {}
+
+    static boolean isSecure(String url) {
+        return url.startsWith("https:");
+    }
+
+    /** Returns why the check fails; empty if it passes. Reads only the status of the answer. */
+    static Optional<String> failure(URI written) throws IOException {
+        URI url = URI.create(written.toASCIIString());
+        boolean secure = isSecure(url.toString());
+        int usualPort = secure ? 443 : 80;
+        String path =
+                (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+                        + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+        String request =
+                "GET "
+                        + path
+                        + " HTTP/1.1\r\nHost: "
+                        + url.getRawAuthority()
+                        + "\r\nUser-Agent: flip\r\nConnection: close\r\n\r\n";
+        try (Socket plain = connect(url, url.getPort() < 0 ? usualPort : url.getPort())) {
+            Socket socket = secure ? secured(plain, url.getHost()) : plain;
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            byte[] start =
+                    new BufferedInputStream(socket.getInputStream()).readNBytes(STATUS_BYTES);
+            Matcher status = STATUS.matcher(new String(start, StandardCharsets.US_ASCII));
+            return status.matches()
+                    ? Optional.of(status.group(1))
+                            .filter(it -> !it.matches("[23].."))
+                            .map(it -> "status " + it)
+                    : Optional.of("the answer is not HTTP");
+        }
+    }
+
+    /** An interrupt closes the socket of a channel, unlike a plain one. */
+    static Socket connect(URI url, int port) throws IOException {
+        return SocketChannel.open(new InetSocketAddress(InetAddress.getByName(url.getHost()), port))
+                .socket();
+    }
+
+    private static Socket secured(Socket plain, String host) throws IOException {
+        SSLSocketFactory factory = (SSLSocketFactory) SSLSocketFactory.getDefault();
+        SSLSocket socket = (SSLSocket) factory.createSocket(plain, host, plain.getPort(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        socket.setSSLParameters(parameters);
+        return socket;
+    }
+}
