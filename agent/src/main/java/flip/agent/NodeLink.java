@@ -113,6 +113,11 @@ final class NodeLink implements ClusterAccess {
     }
 
     @Override
+    public List<ServerId> behind(long epoch) {
+        return ask(present -> present.node().node().status(present.node().now()).behind(epoch));
+    }
+
+    @Override
     public void send(ServerId to, Message.Body body) {
         tell(present -> present.node().keyMessages().send(to, body));
     }

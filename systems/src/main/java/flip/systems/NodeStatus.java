@@ -11,6 +11,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param incarnation incarnation of this server; its number is 0 before the start sweep is over
  * @param phase phase of the node
  * @param view installed view
+ * @param viewAge time since that view was installed
  * @param configurationVersion version of the configuration that the node acts on
  * @param quorum number of voters that must agree; as configured before a cluster is formed
  * @param voters number of voters
@@ -39,6 +41,7 @@ public record NodeStatus(
         Incarnation incarnation,
         Phase phase,
         View view,
+        Duration viewAge,
         long configurationVersion,
         int quorum,
         int voters,
@@ -52,6 +55,20 @@ public record NodeStatus(
         long persistedBehind,
         long contested,
         ImmutableSortedMap<DatumName, String> rivals) {
+
+    /**
+     * Servers that are up, and have not said that they act on the view of that epoch. Such a server
+     * may still have the former configuration. Two servers without a vote seldom talk, so they know
+     * that of each other only just after a round trip.
+     */
+    public ImmutableList<ServerId> behind(long epoch) {
+        boolean votes = view.voters().contains(self);
+        return servers.entrySet().stream()
+                .filter(it -> it.getValue().state().equals("up") && it.getValue().settled() < epoch)
+                .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
+                .map(Map.Entry::getKey)
+                .collect(ImmutableList.toImmutableList());
+    }
 
     /** Phase of a node. */
     public enum Phase {

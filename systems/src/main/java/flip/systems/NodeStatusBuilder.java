@@ -38,6 +38,8 @@ final class NodeStatusBuilder {
     /** Moment at which this node installed the present state of each server. */
     private final Map<ServerId, Moment> changedAt = new TreeMap<>();
 
+    private Moment installedAt;
+
     NodeStatusBuilder(
             ServerId self,
             ClusterConfig file,
@@ -49,11 +51,13 @@ final class NodeStatusBuilder {
         this.membership = membership;
         this.reconciler = reconciler;
         this.start = start;
+        installedAt = start;
     }
 
     /** Notes which servers have another state in a view that is about to be installed. */
     void installs(Moment now, View view) {
         View before = reconciler.desiredState().view();
+        installedAt = now;
         changedAt.keySet().retainAll(view.serverStates().keySet());
         view.serverStates()
                 .forEach(
@@ -82,6 +86,7 @@ final class NodeStatusBuilder {
                 membership.incarnation(),
                 phase,
                 view,
+                now.since(installedAt),
                 planned.isFormed() ? planned.configVersion().version() : configuration.version(),
                 view.isFormed() ? view.quorum() : configuration.quorum(),
                 voters.size(),

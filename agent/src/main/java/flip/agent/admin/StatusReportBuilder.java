@@ -18,6 +18,7 @@ import flip.membership.protocol.Remark;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.Order;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,9 @@ import java.util.TreeMap;
 
 /** Builds the status report from the status of the node and what only the agent knows. */
 public final class StatusReportBuilder {
+    /** Time that a server has to act on an agreement, before that is a problem. */
+    private static final Duration SETTLING = Duration.ofSeconds(2);
+
     private StatusReportBuilder() {}
 
     /**
@@ -159,6 +163,7 @@ public final class StatusReportBuilder {
         if (!status.view().isFormed()) {
             return; // No server was ever up.
         }
+        List<ServerId> behind = status.behind(status.view().epoch());
         status.servers()
                 .forEach(
                         (id, server) -> {
@@ -167,6 +172,14 @@ public final class StatusReportBuilder {
                             } else if (server.suspected()) {
                                 problems.add(id + " does not answer " + status.self());
                             } else {
+                                // Only an answer from after that time tells.
+                                if (behind.contains(id)
+                                        && status.viewAge()
+                                                        .minus(server.silent())
+                                                        .compareTo(SETTLING)
+                                                > 0) {
+                                    problems.add(id + " has not carried out the last agreement");
+                                }
                                 server.problems().stream()
                                         .map(problem -> words(problem, id.equals(status.self())))
                                         .filter(words -> !words.isEmpty())

@@ -50,6 +50,9 @@ public interface ClusterAccess {
     /** Returns whether all these data are held where they were to go. */
     boolean hasArrived(List<Move> moves);
 
+    /** Servers that are up, and have not said that they act on the view of that epoch. */
+    List<ServerId> behind(long epoch);
+
     /** Sends a message about keys, past the node. */
     void send(ServerId to, Message.Body body);
 

@@ -39,6 +39,10 @@ public final class OrderDesk {
     private static final Duration ARRIVAL_LIMIT = Duration.ofSeconds(8);
 
     private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
+
+    /** Time between two looks at the other servers. Each costs as much as {@code flip status}. */
+    private static final Duration STATUS_PERIOD = Duration.ofMillis(100);
+
     private static final int LONGEST_USER = 64;
 
     private final Semaphore places = new Semaphore(MOST_AT_A_TIME);
@@ -145,7 +149,7 @@ public final class OrderDesk {
         String undo = undo(change, agreed);
         List<String> lagging;
         try {
-            lagging = await(request, agreed, next, moves);
+            lagging = await(request, agreed, next, moves, !change.differences().isEmpty());
         } catch (IllegalStateException | OrderFailed e) {
             lagging = List.of("what follows is not known: " + e.getMessage());
         }
@@ -178,7 +182,11 @@ public final class OrderDesk {
 
     /** Waits until the servers have acted on the agreement. Returns what is still missing. */
     private List<String> await(
-            OrderRequest request, Agreed before, Catalog next, List<Move> moves) {
+            OrderRequest request,
+            Agreed before,
+            Catalog next,
+            List<Move> moves,
+            boolean configures) {
         if (!next.revision().keyIds().equals(before.catalog().revision().keyIds())) {
             return keys.awaitSpread(request, new Agreed(before.view(), next, true));
         }
@@ -192,7 +200,24 @@ public final class OrderDesk {
             }
             Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
         }
-        return List.of();
+        return configures ? awaitServers(deadline) : List.of();
+    }
+
+    /** Waits until no server that is up acts on the former configuration. */
+    private List<String> awaitServers(long deadlineNanos) {
+        long epoch = proposals.agreed().view().epoch();
+        while (true) {
+            List<String> behind = Lists.transform(cluster.behind(epoch), ServerId::value);
+            if (behind.isEmpty()) {
+                return List.of();
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                return List.of(
+                        ConfigDifferences.sentence(behind)
+                                + " may still act on the former configuration: see `flip status`");
+            }
+            Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
+        }
     }
 
     /** The moves as the end of a sentence. */

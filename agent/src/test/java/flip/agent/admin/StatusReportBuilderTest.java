@@ -36,6 +36,8 @@ class StatusReportBuilderTest {
     private static final ServerId OTHER = new ServerId("flip1");
 
     private boolean formed = true;
+    private Duration viewAge = Duration.ZERO;
+    private long settled = 9;
     private int reached = 2;
     private boolean leased = true;
     private String otherState = "up";
@@ -55,6 +57,7 @@ class StatusReportBuilderTest {
                         new Incarnation(0x1234, 5),
                         NodeStatus.Phase.RUNNING,
                         view(),
+                        viewAge,
                         3,
                         2,
                         2,
@@ -112,7 +115,7 @@ class StatusReportBuilderTest {
                 exclusions);
     }
 
-    private static ServerStatus server(
+    private ServerStatus server(
             String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
         return new ServerStatus(
                 state,
@@ -124,7 +127,7 @@ class StatusReportBuilderTest {
                 Duration.ofNanos(345_678),
                 true,
                 problems,
-                9,
+                settled,
                 suspected);
     }
 
@@ -198,6 +201,18 @@ class StatusReportBuilderTest {
         suspected = true;
 
         assertThat(report().problems()).containsExactly("flip1 does not answer flip");
+    }
+
+    @Test
+    void aServerThatStaysBehindTheViewIsAProblem() {
+        viewAge = Duration.ofSeconds(3);
+        assertThat(report().problems()).isEmpty();
+
+        settled = 8;
+        assertThat(report().problems()).contains("flip1 has not carried out the last agreement");
+
+        viewAge = Duration.ofSeconds(2);
+        assertThat(report().problems()).isEmpty();
     }
 
     @Test

@@ -92,6 +92,11 @@ final class InstantCluster implements ClusterAccess {
     public void fileRead(Catalog file) {}
 
     @Override
+    public List<ServerId> behind(long epoch) {
+        return List.of();
+    }
+
+    @Override
     public boolean hasArrived(List<Move> moves) {
         return arrival.test(moves);
     }

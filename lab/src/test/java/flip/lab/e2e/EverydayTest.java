@@ -115,4 +115,27 @@ class EverydayTest {
         flip("apply " + old + " --yes");
         awaitOwners("flip1", "flip", "");
     }
+
+    /**
+     * Pings are short, and still arrive. The server keeps its lease, and the former configuration.
+     */
+    @Test
+    void aChangeIsNotCompleteWhileAServerHasNotHeardOfIt() {
+        Netns deaf = scene.host("flip1").namespace();
+        deaf.run(
+                "nft",
+                "add table ip deaf { chain in { type filter hook input priority 0;"
+                        + " udp dport 2200 ip length > 150 drop; tcp dport 2200 drop; }; }");
+
+        Command.Result result =
+                Command.attempt(
+                        "", Scene.PATIENCE, scene.command("flip", "data", "remove", "ip", FIRST));
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.output()).contains("flip1 may still act on the former configuration");
+        scene.awaitProblem("flip", "flip1 has not carried out the last agreement");
+        deaf.run("nft", "delete table ip deaf");
+        scene.awaitStatus("flip", status -> status.problems().isEmpty());
+        assertThat(scene.lab().timeline().holders(FIRST)).isEmpty();
+    }
 }
