@@ -4,9 +4,12 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.primitives.Bytes;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import flip.agent.admin.StatusReport;
 import flip.agent.config.FileAccess;
 import flip.agent.script.OutputLines;
@@ -26,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -95,23 +99,54 @@ public final class AdminClient {
             return status == 504;
         }
 
+        /** The JSON of the answer, in which all control characters are escaped. */
         public String body() {
-            return new String(bytes, StandardCharsets.UTF_8);
+            return OutputLines.printableJson(new String(bytes, StandardCharsets.UTF_8));
         }
 
-        /** The answer, as a function reads it from its JSON. */
+        /**
+         * The answer, as a function reads it from its JSON. Any text may come from another server,
+         * so none has a control character. Only a configuration stays as it is: it may be saved.
+         */
         public <T> T as(Function<String, T> fromJson) throws CommandFailed {
             if (!isOk()) {
                 throw new CommandFailed(
                         ExitCode.NO_AGENT, "the agent could not tell its state: " + complaint());
             }
             try {
-                return fromJson.apply(body());
+                String json = body();
+                // Each control character has a backslash there. Most answers have none.
+                return fromJson.apply(
+                        json.contains("\\")
+                                ? printable(JsonParser.parseString(json), true).toString()
+                                : json);
             } catch (JsonParseException e) {
                 throw new CommandFailed(
                         ExitCode.NO_AGENT,
                         "the agent has another version of flip: " + e.getMessage());
             }
+        }
+
+        private static JsonElement printable(JsonElement value, boolean isWhole) {
+            if (value instanceof JsonObject members) {
+                JsonObject clean = new JsonObject();
+                for (Map.Entry<String, JsonElement> member : members.entrySet()) {
+                    boolean stays =
+                            isWhole
+                                    && member.getKey().equals("configuration")
+                                    && member.getValue().isJsonObject();
+                    clean.add(
+                            OutputLines.printable(member.getKey()),
+                            stays ? member.getValue() : printable(member.getValue(), false));
+                }
+                return clean;
+            }
+            if (value instanceof JsonArray items) {
+                items.asList().replaceAll(item -> printable(item, false));
+            }
+            return value instanceof JsonPrimitive text && text.isString()
+                    ? new JsonPrimitive(OutputLines.printable(text.getAsString()))
+                    : value;
         }
 
         public void writeTo(OutputStream out) throws IOException {

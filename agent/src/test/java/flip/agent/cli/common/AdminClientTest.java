@@ -12,4 +12,19 @@ class AdminClientTest {
 
         assertThat(new AdminClient.Answer(400, body).complaint()).isEqualTo("no server \ufffd31m");
     }
+
+    @Test
+    void noTextOfAnAnswerControlsTheTerminalAndAConfigurationStaysExact() throws CommandFailed {
+        String json =
+                """
+                {"detail":"a\\u001b[2J\\nb","more":[{"x\\u0007":"\u009b"},7],"configuration":{"k":"\\n"}}""";
+        AdminClient.Answer answer =
+                new AdminClient.Answer(200, json.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(answer.<String>as(text -> text.replace('\ufffd', '?')))
+                .isEqualTo(
+                        """
+                        {"detail":"a?[2J?b","more":[{"x?":"?"},7],"configuration":{"k":"\\n"}}""");
+        assertThat(answer.body()).doesNotContain("\u009b");
+    }
 }
