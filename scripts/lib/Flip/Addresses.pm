@@ -124,7 +124,7 @@ sub take {
     $self->delete_all(@before);
     my @errors = $self->{kernel}->ask(map { request(NEW, Flip::Netlink::CREATE | Flip::Netlink::REPLACE, $_) } @places);
     $self->delete_all(@after);
-    my @wrong = map { $errors[$_] ? problem("cannot add %s to %s: ", $places[$_], $errors[$_]) : '' } 0 .. $#places;
+    my @wrong = map { $errors[$_] ? problem('add', 'to', $places[$_], $errors[$_]) : '' } 0 .. $#places;
     $self->add_routes(\@places, \@wrong);
     return @wrong;
 }
@@ -136,7 +136,7 @@ sub add_routes {
         my ($place, $route, $error) = @$each;
         next if !$error || $error == EEXIST;
         my ($at) = grep { $places->[$_] == $place } 0 .. $#$places;
-        $wrong->[$at] = problem("cannot add the $route->{kind} \"$route->{text}\" of %s to %s: ", $place, $error);
+        $wrong->[$at] = problem("add the $route->{kind} \"$route->{text}\" of", 'to', $place, $error);
     }
 }
 
@@ -146,7 +146,7 @@ sub remove_routes {
     for my $each ($self->change_routes(Flip::Route::DELETE, @places)) {
         my ($place, $route, $error) = @$each;
         next if !$error || $error == ESRCH || $error == ENOENT || $error == ENODEV;
-        warn 'ip_driver: ' . problem("cannot remove the $route->{kind} \"$route->{text}\" of %s from %s: ", $place, $error) . "\n";
+        warn 'ip_driver: ' . problem("remove the $route->{kind} \"$route->{text}\" of", 'from', $place, $error) . "\n";
     }
 }
 
@@ -188,7 +188,7 @@ sub remove {
         $self->delete_all(@left);
     }
     $self->remove_routes(@places);
-    return map { exists $wrong{$_} ? problem("cannot remove %s from %s: ", $places[$_], $wrong{$_}) : '' } 0 .. $#places;
+    return map { exists $wrong{$_} ? problem('remove', 'from', $places[$_], $wrong{$_}) : '' } 0 .. $#places;
 }
 
 sub name_of {
@@ -237,8 +237,8 @@ sub keep_secondaries {
 }
 
 sub problem {
-    my ($words, $place, $error) = @_;
-    my $what = sprintf $words, $place->with_prefix, $place->{interface};
+    my ($doing, $direction, $place, $error) = @_;
+    my $what = "cannot $doing " . $place->with_prefix . " $direction $place->{interface}: ";
     return "${what}it is there again each time: somebody else puts it back" if !$error;
     $! = $error;
     my $advice = $error == EPERM ? '; run the agent as root or give it CAP_NET_ADMIN' : '';

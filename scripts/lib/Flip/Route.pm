@@ -21,8 +21,8 @@ sub read_text {
     my ($class, $text, $system) = @_;
     my ($destination, @words) = split ' ', $text;
     my $route = bless {kind => 'route', text => $text, table => MAIN, flags => 0}, $class;
-    my ($network, $length) = split m{/}, $destination // '';
-    ($network, $length) = ('0.0.0.0', 0) if ($network // '') eq 'default';
+    my ($network, $length) = split m{/}, $destination // '', 2;
+    ($network, $length) = ('0.0.0.0', 0) if ($destination // '') eq 'default';
     $route->{length} = $length // 32;
     my $good = defined($route->{network} = inet_pton(AF_INET, $network // '')) && $route->{length} =~ /^\d{1,2}$/ && $route->{length} <= 32;
     while ($good && @words) {
