@@ -26,6 +26,7 @@ use constant {
     FREE_AFTER => 150,     # Milliseconds without an answer, after which it counts as free.
     USED_AFTER => 6000,    # Milliseconds with answers, after which it counts as used. An agent removes a stray one in 5000.
     MOST_RIVALS => 8,      # Rivals of one address that are reported in that time.
+    MOST_REPORTS => 1000,  # Rivals of all addresses that are reported in that time. Each costs the agent a step.
     LONGEST_LEAVE => 86_400_000,
     GET_LINK => 18, IFLA_ADDRESS => 1, IFLA_PERM_ADDRESS => 54,
 };
@@ -36,6 +37,7 @@ sub new {
         lines => $lines, addresses => Flip::Addresses->new, links => Flip::Netlink->new(Flip::Netlink::ROUTE),
         places => {}, questions => {}, by_address => {}, ears => {}, deaf => {},
         look_at => 0, own => {}, own_until => 0, leave_until => 0, asked => 1, listen_at => 0, reported_at => 0,
+        reports => 0, reports_until => 0,
     }, $class;
     $self->{addresses}->listen;
     # If that fails, the agent looks by itself now and then.
@@ -260,6 +262,8 @@ sub consider {
         my $told = $self->{places}{$name}{told} //= {};
         delete @$told{grep { $told->{$_} <= $now - TOLD_PERIOD } keys %$told};
         next if exists $told->{$mac} || keys %$told >= MOST_RIVALS;
+        @$self{qw(reports reports_until)} = (0, $now + TOLD_PERIOD) if $self->{reports_until} <= $now;
+        next if ++$self->{reports} > MOST_REPORTS;
         $told->{$mac} = $now;
         $self->{lines}->say('rival', $name, shown($mac));
     }

@@ -31,6 +31,7 @@ final class ConflictResolver {
     private final List<Action> actions;
     private final Map<DatumName, Told> lastNotices = new TreeMap<>();
     private long count;
+    private Moment sweepAt = Moment.NEVER;
 
     /**
      * Last notice about a datum.
@@ -95,9 +96,15 @@ final class ConflictResolver {
      * a new name each time.
      */
     private void tell(Moment now, DatumName name, String rival, boolean stays, String consequence) {
-        lastNotices.values().removeIf(line -> line.at().plus(REMEMBERED).isBefore(now));
+        // A stranger can claim thousands of addresses a second, so not every claim looks at all
+        // notices.
+        if (sweepAt.isBefore(now)) {
+            lastNotices.values().removeIf(line -> line.at().plus(REMEMBERED).isBefore(now));
+            sweepAt = now.plus(TOLD_PERIOD);
+        }
         Optional<Told> same =
                 Optional.ofNullable(lastNotices.get(name))
+                        .filter(last -> !last.at().plus(REMEMBERED).isBefore(now))
                         .filter(last -> last.what().equals(consequence));
         if (same.filter(last -> now.isBefore(last.at().plus(TOLD_PERIOD))).isPresent()) {
             Told last = same.get();
