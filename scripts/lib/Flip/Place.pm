@@ -109,7 +109,7 @@ sub any_socket {
 # Whether an interface has this name, or this alternative name. Unlike an ioctl, the question loads no kernel module.
 sub is_interface {
     my ($name) = @_;
-    return 1 if -d "/proc/sys/net/ipv4/conf/$name";
+    return 1 if $name !~ m{/|^(?:all|default|\.{0,2})$} && -d "/proc/sys/net/ipv4/conf/$name"; # These folders are no interfaces.
     my $question = pack('x16') . Flip::Netlink::attribute(LINK_NAME, "$name\0");
     my ($error) = Flip::Netlink->new(Flip::Netlink::ROUTE)->ask([GET_LINK, 0, $question]);
     return !$error;

@@ -167,6 +167,15 @@ class DriverPartsTest {
 
     /** A queue that is full holds up no other interface. It is reported once, and tried again. */
     @Test
+    void aFolderOfTheKernelsSettingsIsNoInterface() throws IOException {
+        assertThat(
+                        said(
+                                "use Flip::Place;",
+                                "print \"$_\\n\" for grep { Flip::Place::is_interface($_) } qw(all default lo/ . .. lo);"))
+                .containsExactly("lo");
+    }
+
+    @Test
     void anInterfaceThatSendsNothingIsNotWaitedFor() throws IOException {
         assertThat(
                         said(
