@@ -121,7 +121,8 @@ public final class Interfaces {
                                     ? words -> words.get(0).equals(main)
                                     : words ->
                                             words.get(words.size() - 1).equals(main)
-                                                    && !words.get(0).startsWith("f")
+                                                    // Neither link-local nor multicast.
+                                                    && !words.get(0).matches("(fe[89ab]|ff).*")
                                                     && !words.get(1).equals("80"));
         } catch (IOException | UncheckedIOException e) {
             return true;

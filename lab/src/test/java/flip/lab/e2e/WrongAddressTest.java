@@ -20,10 +20,15 @@ class WrongAddressTest {
     void eachIsAProblemOnItsHost() {
         List<String> servers = List.of("flip", "flip1", "flip2");
         scene.cluster(servers, List.of(FIRST, SECOND), WrongAddressTest::file);
+        scene.host("flip1").namespace().ip("route", "del", Hosts.SERVICE_NET6);
         scene.agents().startAll();
         scene.awaitAllUp();
 
         awaitProblem("flip1", "six/" + SIX + " may answer nobody");
+        scene.host("flip1")
+                .namespace()
+                .ip("route", "add", Hosts.SERVICE_NET6, "dev", Host.INTERFACE);
+        scene.awaitStatus("flip1", status -> !isProblem(status, "may answer nobody"));
 
         Netns owner = scene.host("flip1").namespace();
         owner.ip("link", "add", "$(id)", "type", "bridge");
