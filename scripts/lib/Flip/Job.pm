@@ -33,9 +33,12 @@ sub kill_marked {
     my ($mark) = @_;
     my $found = 0;
     for my $path (glob '/proc/[0-9]*/environ') {
-        open my $file, '<', $path or next; # It has ended.
+        open my $name, '<', $path =~ s/environ$/comm/r or next; # It has ended.
+        open my $file, '<', $path or next;
         read $file, my $variables, 4 * AT_ONCE;
-        $found += kill KILL => $path =~ /(\d+)/ if ($variables // '') =~ /(?:^|\0)FLIP_JOB=\Q$mark\E/;
+        next if ($variables // '') !~ /(?:^|\0)FLIP_JOB=\Q$mark\E/;
+        # A process can delay that reading until its id belongs to another one. Then its name is no longer readable.
+        $found += kill KILL => $path =~ /(\d+)/ if sysread $name, my $word, 1;
     }
     return $found;
 }
