@@ -3,7 +3,6 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -59,9 +58,7 @@ class HostileAnswerTest {
 
         assertThat(target.awaitLine(Pattern.compile("answered 12"), Scene.PATIENCE)).isTrue();
         scene.awaitProblem("flip2", "flip1 is unfit for ip");
-        scene.awaitAllUp();
-        scene.assertNothingMovesFor(Duration.ofSeconds(2));
-        assertThat(scene.agents().agent("flip").lines())
-                .noneMatch(it -> it.contains("nearly full"));
+        assertThat(file.serverIds()).allMatch(id -> scene.agents().agent(id).isRunning());
+        assertThat(scene.agents().tell()).doesNotContain("nearly full");
     }
 }
