@@ -210,9 +210,7 @@ sub look_at_clock {
     my $until = $holdings->{until};
     my %due = map { $_ => 1 } grep { ($until->{$_} // $now + 1) <= $now } $holdings->systems;
     $due{$_} = 1 for keys %{$self->{ending}};
-    for my $system (sort keys %due) {
-        $self->end_system($system, $now) if ($self->{ending}{$system} // 0) <= $now;
-    }
+    $self->end_systems($now, grep { ($self->{ending}{$_} // 0) <= $now } sort keys %due);
     $self->listen_on if %due;
     $self->{will_at} = undef unless $self->{will} && $holdings->is_empty;
     if (defined $self->{will_at} && $self->{will_at} <= $now) {
@@ -234,20 +232,22 @@ sub look_later {
     $self->{look_at} = $now + ($self->{holdings}->sockets ? LOOK_PERIOD : LOOK_PERIOD_UNTOLD);
 }
 
-# Releases all data of a system whose lease has ended.
-sub end_system {
-    my ($self, $system, $now) = @_;
+# Releases all data of the systems whose leases have ended. They go together: each release waits for the kernel, and one after
+# the other they would outlast the guard.
+sub end_systems {
+    my ($self, $now, @systems) = @_;
+    return unless @systems;
     my ($lines, $holdings) = @$self{qw(lines holdings)};
-    my $name = Flip::Lines::encoded($system);
-    my @places = $holdings->of_system($system);
+    my %is_due = map { $_ => 1 } @systems;
+    my @places = grep { $is_due{$_->{system}} } $holdings->everything;
     my @wrong = $holdings->release(@places);
-    my @left = grep { $wrong[$_] ne '' } 0 .. $#places;
-    if (@left) {
-        $lines->say('unreleased', $name, Flip::Lines::encoded($places[$_]{datum}), $wrong[$_]) for @left;
+    for my $at (grep { $wrong[$_] ne '' } 0 .. $#places) {
+        my ($system, $datum) = @{$places[$at]}{qw(system datum)};
+        $lines->say('unreleased', map({ Flip::Lines::encoded($_) } $system, $datum), $wrong[$at]);
         $self->{ending}{$system} = $now + RETRY_PERIOD;
-    } else {
-        $self->released($system);
+        delete $is_due{$system};
     }
+    $self->released($_) for sort keys %is_due;
     $lines->write_on;
     $holdings->after_release;
 }

@@ -148,6 +148,32 @@ class DriverNeighboursTest {
         assertThat(log()).content().contains("connections were not reset, so");
     }
 
+    /** Each release waits for the kernel. Twelve in a row took longer than a guard of 60 ms. */
+    @Test
+    void systemsWhoseLeasesEndTogetherAreReleasedTogether() {
+        SpokenDriver driver =
+                scene.start(
+                        scene.changed(
+                                "open STDERR, '>', '%s';".formatted(log()),
+                                "*Flip::Connections::reset_in_child = sub { print STDERR \"$#_\\n\" };"));
+        assertThat(driver.next()).startsWith("hello ");
+        long ends = 0;
+        for (int each = 1; each <= 3; each++) {
+            ends = driver.renew("s" + each, Duration.ofSeconds(3));
+            assertThat(driver.ask("alive s" + each + " 192.168.0." + each + " " + ON_ETH0))
+                    .isEqualTo("ok");
+        }
+        long last = ends;
+
+        driver.signal(Daemon.STOP);
+        await().atMost(SpokenDriver.PATIENCE).until(() -> System.nanoTime() > last);
+        driver.signal(Daemon.CONTINUE);
+
+        assertThat(List.of(driver.next(), driver.next(), driver.next()))
+                .containsExactly("released s1", "released s2", "released s3");
+        assertThat(log()).hasContent("3");
+    }
+
     /** Has a driver with that change in its code acquire an address, release it, and end. */
     private void assertReleasesWith(String change) {
         SpokenDriver driver =

@@ -261,7 +261,7 @@ class DriverPartsTest {
                 }, 'Flip::Driver';
                 """;
 
-        assertThat(said(made, "$holdings->{until}{ip} = 1;", "$driver->end_system('ip', 0);"))
+        assertThat(said(made, "$holdings->{until}{ip} = 1;", "$driver->end_systems(0, 'ip');"))
                 .containsExactly("removes", "released ip");
         assertThat(said(made, "$driver->hear('1 down ip a {}');"))
                 .containsExactly("drops", "removes", "1 ok", "lifts");

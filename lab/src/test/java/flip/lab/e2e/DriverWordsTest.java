@@ -63,7 +63,7 @@ class DriverWordsTest {
                         said(
                                 "@Pretended::held = qw(a b);",
                                 "$Pretended::stuck = 'a';",
-                                "$driver->end_system('ip', 0);",
+                                "$driver->end_systems(0, 'ip');",
                                 "$Pretended::stuck = '';",
                                 "$driver->hear('1 down ip a {}');",
                                 "$driver->hear('2 alive ip a {}');"))
@@ -76,7 +76,7 @@ class DriverWordsTest {
                         said(
                                 "@Pretended::held = qw(a b);",
                                 "$Pretended::stuck = 'a';",
-                                "$driver->end_system('ip', 0);",
+                                "$driver->end_systems(0, 'ip');",
                                 "$driver->hear('1 down ip b {}', '2 down ip a {}');",
                                 "$driver->hear('3 alive ip b {}');"))
                 .containsExactly(
