@@ -5,6 +5,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
+import flip.agent.script.OutputLines;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class Main {
                 System.out.close(); // Waits for the last lines of the log.
             }
         }
-        System.err.println(readResult.report());
+        System.err.println(OutputLines.printableJson(readResult.report()));
         return Agent.CANNOT_START;
     }
 

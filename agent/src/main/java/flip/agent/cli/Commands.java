@@ -4,6 +4,7 @@ import static java.util.Comparator.comparingInt;
 
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.PrintableWriter;
 import flip.agent.cli.common.TextColors;
 import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
@@ -11,6 +12,7 @@ import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
 import flip.agent.cli.orders.OrderCommands;
 import flip.agent.config.FlipVersion;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -60,11 +62,17 @@ public final class Commands implements Runnable {
 
     /** Runs one command on the standard streams, and returns the exit code. */
     public static int run(String[] arguments, Agents agents) {
-        return run(
-                arguments,
-                agents,
-                new PrintWriter(System.out, false, terminalCharset()),
-                new PrintWriter(System.err, false, terminalCharset()));
+        return run(arguments, agents, printable(System.out), printable(System.err));
+    }
+
+    private static PrintWriter printable(PrintStream stream) {
+        PrintWriter plain = new PrintWriter(stream, false, terminalCharset());
+        return new PrintWriter(new PrintableWriter(plain)) {
+            @Override
+            public boolean checkError() {
+                return plain.checkError(); // Only the stream knows that its reader is gone.
+            }
+        };
     }
 
     /** Runs one command on the given streams, and returns the exit code. */

@@ -5,6 +5,7 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.dump.DumpRefused;
 import flip.agent.dump.Replay;
+import flip.agent.script.OutputLines;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -39,7 +40,12 @@ final class ReplayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailed {
         PrintWriter out = spec.commandLine().getOut();
-        Replay replay = new Replay(file, AgreedCatalogReader::new, messages, out::println);
+        Replay replay =
+                new Replay(
+                        file,
+                        AgreedCatalogReader::new,
+                        messages,
+                        line -> out.println(OutputLines.printable(line)));
         try {
             return switch (replay.run()) {
                 case EQUAL -> 0;

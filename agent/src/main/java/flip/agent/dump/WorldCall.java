@@ -99,7 +99,7 @@ record WorldCall(Method method, List<Object> arguments) {
             return will.driver() + " " + Maps.transformValues(will.messages(), WorldCall::brief);
         }
         // A record's own text is slow: Java generates its code at the first call, in a failover.
-        String text = shown(argument).replace('\n', ' ');
+        String text = shown(argument).replace('\n', ' ').replace('\r', ' ');
         return text.length() <= LONGEST
                 ? text
                 : text.substring(0, LONGEST) + "... " + sum(text.getBytes(StandardCharsets.UTF_8));

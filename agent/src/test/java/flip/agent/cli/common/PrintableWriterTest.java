@@ -1,0 +1,31 @@
+package flip.agent.cli.common;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
+
+class PrintableWriterTest {
+    private static String written(String text) {
+        StringWriter target = new StringWriter();
+        new PrintWriter(new PrintableWriter(target)).print(text);
+        return target.toString();
+    }
+
+    @Test
+    void onlyFlipsOwnControlsStay() {
+        TextColors colors = new TextColors(true);
+        String own =
+                Terminal.CLEAR
+                        + colors.good("a")
+                        + colors.warning("b")
+                        + colors.bad("c")
+                        + colors.faint("\t")
+                        + colors.strong("\n");
+
+        assertThat(written(own)).isEqualTo(own);
+        assertThat(written("\u001b]52\u0007\u001b[8m\u009b\r" + (char) 0x202e))
+                .isEqualTo("\\u001b]52\\u0007\\u001b[8m\\u009b\\u000d\\u202e");
+    }
+}
