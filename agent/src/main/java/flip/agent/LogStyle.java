@@ -104,7 +104,7 @@ final class LogStyle extends Handler {
         // Names may come from other servers, and must not forge a line.
         String line = start + OutputLines.printable(String.valueOf(entry.getMessage())) + "\n";
         if (entry.getThrown() != null) {
-            line += Throwables.getStackTraceAsString(entry.getThrown());
+            line += OutputLines.printableJson(Throwables.getStackTraceAsString(entry.getThrown()));
         }
         byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
         System.out.write(bytes, 0, bytes.length);

@@ -1,5 +1,6 @@
 package flip.agent;
 
+import com.google.common.base.Throwables;
 import flip.agent.cli.Commands;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -28,7 +29,8 @@ public final class Main {
                             ? agent(agent.get().config(), agent.get().id())
                             : Commands.run(arguments, Main::agent));
         } catch (RuntimeException | Error e) {
-            e.printStackTrace(); // Other threads would keep the process alive for ever.
+            // Other threads would keep the process alive for ever.
+            System.err.print(OutputLines.printableJson(Throwables.getStackTraceAsString(e)));
             System.exit(Agent.BROKEN);
         }
     }

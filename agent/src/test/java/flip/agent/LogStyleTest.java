@@ -49,11 +49,11 @@ class LogStyleTest {
     @Test
     void anExceptionComesWithItsTrace() {
         LogRecord failed = new LogRecord(Level.SEVERE, "failed");
-        failed.setThrown(new IllegalStateException("why"));
+        failed.setThrown(new IllegalStateException("why\u001b"));
         new LogStyle(true).publish(failed);
 
         assertThat(log.toString(StandardCharsets.UTF_8))
-                .startsWith("<3>failed\njava.lang.IllegalStateException: why\n\tat ");
+                .startsWith("<3>failed\njava.lang.IllegalStateException: why\\u001b\n\tat ");
     }
 
     @Test
