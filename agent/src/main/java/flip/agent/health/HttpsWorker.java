@@ -32,8 +32,7 @@ final class HttpsWorker {
     private HttpsWorker() {}
 
     public static void main(String[] arguments) throws IOException {
-        // The agent starts another process at the next try.
-        Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> Runtime.getRuntime().halt(1));
+        Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> end(fault));
         answer(String.valueOf(READY), warmUp());
         BufferedReader input =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -81,6 +80,15 @@ final class HttpsWorker {
         String reason = failure.map(it -> it.isEmpty() ? "it failed" : it).orElse("");
         System.out.println(
                 id + " " + OutputLines.printable(Ascii.truncate(reason, LONGEST_REASON, "...")));
+    }
+
+    /** The agent reports the last line, and starts another process at the next try. */
+    private static void end(Throwable fault) {
+        try {
+            System.out.println(OutputLines.printable(fault.toString()));
+        } finally {
+            Runtime.getRuntime().halt(1);
+        }
     }
 
     /** Java 17 remembers each algorithm that a certificate has named, also an invented one. */
