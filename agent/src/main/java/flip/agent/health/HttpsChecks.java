@@ -42,8 +42,7 @@ final class HttpsChecks {
     private final List<String> command = new ArrayList<>();
     private final AtomicLong ids = new AtomicLong(HttpsWorker.READY);
 
-    /** Guarded by this. */
-    private Optional<Worker> worker = Optional.empty();
+    private volatile Optional<Worker> worker = Optional.empty();
 
     /**
      * Checks without a process. The first try starts it.
@@ -78,13 +77,12 @@ final class HttpsChecks {
                 .orElse(Optional.of(ENDED));
     }
 
-    /** Ends the process. */
-    synchronized void stop() {
+    /** Ends the process. The event loop calls this, so it must not wait for a start that hangs. */
+    void stop() {
         worker.ifPresent(Worker::kill);
-        worker = Optional.empty();
     }
 
-    private synchronized Optional<Worker> present() {
+    private Optional<Worker> present() {
         return worker.filter(it -> !it.ended);
     }
 
@@ -99,7 +97,7 @@ final class HttpsChecks {
         return worker.orElseThrow();
     }
 
-    /** One process, and the answers that it owes. */
+    /** A process, and the answers that it owes. */
     private static final class Worker {
         private final Process process;
         private final Map<Long, CompletableFuture<Optional<String>>> owed =
@@ -138,6 +136,7 @@ final class HttpsChecks {
 
         /** Unlike the process, its handle does not wait for a thread that writes to the pipe. */
         void kill() {
+            ended = true;
             process.toHandle().destroyForcibly();
         }
 
@@ -162,7 +161,6 @@ final class HttpsChecks {
                 reason = ENDED + ": " + e.getMessage();
             } finally {
                 kill();
-                ended = true;
                 Optional<String> failure = Optional.of(reason);
                 owed.values().forEach(it -> it.complete(failure));
             }
