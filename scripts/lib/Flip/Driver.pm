@@ -72,13 +72,12 @@ sub hear {
     for my $line (@lines) {
         if (!@same && $line =~ /^(\d{1,18}) clock$/) { # This comes every second, so it takes the shortest way.
             $self->{lines}{unwritten} .= sprintf "%s ok %.3f\n", "$1", Flip::Clock::told();
-        } elsif ($line =~ /^(\d{1,18}) (\w+)(?: (.*))?$/ && $VERB{$2}) {
-            my ($id, $new, $rest) = ($1, $2, $3 // '');
+        } elsif (my ($new, $request) = request_in($line)) {
             if ($new ne $verb) {
                 $self->carry_out($verb, @same);
                 ($verb, @same) = ($new);
             }
-            push @same, {id => $id, rest => $rest};
+            push @same, $request;
         } else {
             $self->carry_out($verb, @same) if @same;
             ($verb, @same) = ('');
@@ -90,13 +89,19 @@ sub hear {
     $self->listen_on if defined $self->{will_at} && grep { !/^\d+ clock$/ } @lines;
 }
 
+# The verb and the request in a line. Nothing for an unknown line.
+sub request_in {
+    my ($line) = @_;
+    if (my ($system, $until) = $line =~ /^renew (\S+) (\d{1,15}(?:\.\d+)?)$/) {
+        return ('renew', {system => Flip::Lines::decoded($system), until => $until});
+    }
+    return $line =~ /^(\d{1,18}) (\w+)(?: (.*))?$/ && $VERB{$2} ? ("$2", {id => $1, rest => $3 // ''}) : ();
+}
+
 sub hear_other {
     my ($self, $line) = @_;
     my $lines = $self->{lines};
-    if ($line =~ /^renew (\S+) (\d{1,15}(?:\.\d+)?)$/) {
-        my $wrong = eval { $self->renew(Flip::Lines::decoded($1), $2) } // $@;
-        $lines->say('refused', 'renew', $1, $wrong) if $wrong ne '';
-    } elsif ($line =~ /^(\d{1,18})(?: |$)/) {
+    if ($line =~ /^(\d{1,18})(?: |$)/) {
         $lines->say($1, 'failed', 'no such request');
     } else {
         $lines->say('refused', substr $line, 0, 80);
@@ -107,6 +112,7 @@ sub hear_other {
 sub carry_out {
     my ($self, $verb, @requests) = @_;
     return unless @requests;
+    return $self->renew(@requests) if $verb eq 'renew'; # Only a refusal is answered.
     $self->{lines}->write_on; # No earlier answer waits for this work.
     my $done = eval { $VERB{$verb}->($self, @requests); 1 };
     my $why = $@;
@@ -168,13 +174,22 @@ sub released {
     $self->listen_on;
 }
 
+# Renews the leases of all these systems in one step.
 sub renew {
-    my ($self, $system, $until) = @_;
+    my ($self, @requests) = @_;
     my $now = Flip::Clock::now();
     my $holdings = $self->{holdings};
-    return $holdings->renew($system, $until) if $until > $now && $until <= $now + LONGEST_LEASE;
-    $holdings->without_lease($system);
-    return $until > $now ? 'longer than a day' : 'too late by ' . int($now - $until) . ' ms';
+    my %until;
+    for my $each (@requests) {
+        my ($system, $until) = @$each{qw(system until)};
+        $each->{wrong} = $until <= $now ? 'too late by ' . int($now - $until) . ' ms' : $until > $now + LONGEST_LEASE ? 'longer than a day' : undef;
+        defined $each->{wrong} ? $holdings->without_lease($system) : ($until{$system} = $until);
+    }
+    my %wrong = %until ? eval { $holdings->renew(%until) } : ();
+    for my $each (@requests) {
+        my $wrong = $each->{wrong} // $wrong{$each->{system}} // $@;
+        $self->{lines}->say('refused', 'renew', Flip::Lines::encoded($each->{system}), $wrong) if $wrong ne '';
+    }
 }
 
 sub will {

@@ -20,7 +20,7 @@ sub new {
     return bless {
         addresses => Flip::Addresses->new,
         announcements => Flip::Announcements->new(Flip::Announcements::AFTER_A_TAKE),
-        filter => $filter, no_filter => $no_filter, leaving => undef, kernel_lease => 0, tables => 0,
+        filter => $filter, no_filter => $no_filter, leaving => undef, kernel_lease => 0,
         held => {}, owner => {}, leases => {}, until => {},
     }, $class;
 }
@@ -80,11 +80,12 @@ sub take {
     $_->{wrong} = $self->found_wrong($_) // '' for @asked;
     my %arm;
     for my $each (good(@asked)) {
-        push @{$arm{named($each->{system}, $each->{place}{index})}}, $each if $each->{place}{kernel_lease} && $self->{kernel_lease};
+        push @{$arm{$each->{place}{index}}}, $each if $each->{place}{kernel_lease} && $self->{kernel_lease};
     }
-    for my $some (values %arm) {
-        my $wrong = $self->arm($some->[0]{system}, map { $_->{place} } @$some);
-        @$_{qw(wrong unleased)} = ($wrong, $wrong eq Flip::KernelLease::ENDED) for @$some;
+    for my $index (keys %arm) {
+        my $lease = $self->{leases}{$index} //= Flip::KernelLease->new($self->{filter}, $index, $self->{until});
+        my %wrong = $lease->arm(map { $_->{place} } @{$arm{$index}});
+        @$_{qw(wrong unleased)} = map { $_, $_ eq Flip::KernelLease::ENDED } $wrong{$_->{system}} for @{$arm{$index}};
     }
     $self->put_on(good(@asked));
     $self->forget(map { $_->{place} } grep { $_->{place} && !$self->{held}{named(@$_{qw(system datum)})} } @asked);
@@ -238,36 +239,24 @@ sub give_back {
 sub forget {
     my ($self, @places) = @_;
     my %some;
-    for my $place (@places) {
-        my $name = delete $self->{owner}{$place->key} // next;
-        my ($system) = split /\0/, $name;
-        push @{$some{named($system, $place->{index})}}, $place;
-    }
-    for my $name (keys %some) {
-        my $lease = $self->{leases}{$name} // next;
-        $lease->release(@{$some{$name}});
-        delete $self->{leases}{$name} if !$lease->{made};
+    push @{$some{$_->{index}}}, $_ for grep { defined delete $self->{owner}{$_->key} } @places;
+    for my $index (keys %some) {
+        my $lease = $self->{leases}{$index} // next;
+        $lease->release(@{$some{$index}});
+        delete $self->{leases}{$index} if !$lease->{made};
     }
 }
 
-# Guards these places of one interface, too, and renews the kernel lease there. Returns an error text, '' for success.
-sub arm {
-    my ($self, $system, @places) = @_;
-    my $index = $places[0]{index};
-    my $lease = $self->{leases}{named($system, $index)} //= Flip::KernelLease->new($self->{filter}, ++$self->{tables}, $index);
-    return $lease->arm($self->{until}{$system}, @places);
-}
-
-# Sets the end of a system's lease. Returns an error text about its kernel leases, '' for success.
+# Sets the end of the lease for each of these systems. Returns error texts about the kernel leases, by system.
 sub renew {
-    my ($self, $system, $until) = @_;
-    $self->{until}{$system} = $until;
-    my @wrong;
-    for my $name (grep { /^\Q$system\E\0/ } sort keys %{$self->{leases}}) {
-        my $wrong = $self->{leases}{$name}->arm($until);
-        push @wrong, $wrong if $wrong ne '';
+    my ($self, %until) = @_;
+    @{$self->{until}}{keys %until} = values %until;
+    my %wrong = map { $_ => [] } keys %until;
+    for my $index (sort keys %{$self->{leases}}) {
+        my %there = $self->{leases}{$index}->arm;
+        push @{$wrong{$_}}, $there{$_} for grep { $there{$_} } keys %until;
     }
-    return join '; ', @wrong;
+    return map { $_ => join '; ', @{$wrong{$_}} } keys %wrong;
 }
 
 # A renewal was refused. A system that never had a lease then counts as one whose lease has ended.

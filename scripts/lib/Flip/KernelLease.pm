@@ -1,6 +1,6 @@
-# The kernel lease on the addresses of one system on one interface. The kernel drops packets from and to a guarded address,
-# unless the address is in a certain set. The kernel itself removes it from the set when the lease ends. No process of ours
-# has to be alive for that.
+# The kernel leases on the addresses of one interface. The kernel drops packets from and to a guarded address, unless the
+# address is in a certain set. The kernel itself removes it from the set when the lease of its system ends. No process of ours
+# has to be alive for that. All systems share one table: making a dozen tables takes longer than a short lease lasts.
 #
 # A renewal that comes too late must never take effect, wherever this process may have paused. But the kernel knows only for
 # how long an element shall live from now on, not until when. So there are two slots, of which one is in force:
@@ -24,20 +24,17 @@ use constant {
     NETDEV => Flip::Nftables::NETDEV,
 };
 
+# `until` has the end of the lease for each system. The caller keeps it up to date.
 sub new {
-    my ($class, $filter, $number, $index) = @_;
+    my ($class, $filter, $index, $until) = @_;
     return bless {
-        filter => $filter, table => table($filter->{tag}, $index, $number), index => $index, interface => '',
-        slot => 'a', guarded => {4 => {}, 6 => {}}, made => 0,
+        filter => $filter, table => "$filter->{tag}_${index}_0", index => $index, interface => '', until => $until,
+        slot => 'a', made => 0,
+        guarded => {4 => {}, 6 => {}}, # The system of each address.
     }, $class;
 }
 
-sub table {
-    my ($tag, $index, $number) = @_;
-    return "${tag}_${index}_$number";
-}
-
-# The number of the interface in the name of such a table. Undefined for other tables.
+# The number of the interface in the name of such a table. Undefined for other tables. Earlier versions counted their tables.
 sub index_in {
     my ($name) = @_;
     return $name =~ /_(\d+)_\d+$/ ? $1 : undef;
@@ -75,24 +72,29 @@ sub why_not {
     return '';
 }
 
-# Guards these addresses, too, and renews the lease of all until that time. Returns an error text, '' for success. After an
-# error the lease from before is still in force.
+# Guards these addresses, too, and renews the leases of all. Returns an error text for each system, '' for success. After an
+# error of the packet filter the leases from before are still in force.
 sub arm {
-    my ($self, $until, @places) = @_;
+    my ($self, @places) = @_;
     # The kernel forgets the rules of an interface that gets another name. It ignores those for an alternative name.
     my $interface = Flip::Place::name_of($self->{index});
     @$self{qw(interface made)} = ($interface, 0) if $interface ne '' && $interface ne $self->{interface};
+    my %addresses;
+    for my $family (4, 6) {
+        my %system_of = (%{$self->{guarded}{$family}}, map { $_->{family} == $family ? @$_{qw(bytes system)} : () } @places);
+        push @{$addresses{$system_of{$_}}{$family}}, $_ for keys %system_of;
+    }
+    my $wrong = '';
     for my $attempt (1, 2) {
-        my ($done, $error) = $self->{made} ? $self->arm_slot($until, @places) : (0, 0);
-        return '' if $done;
-        return ENDED if !defined $error;
+        my $leased = $self->{made} && $self->arm_slot(\%addresses, @places);
+        return map { $_ => $leased->{$_} ? '' : ENDED } keys %addresses if $leased;
         # There is no table yet, or somebody deleted all rules.
         $self->{made} = 0;
         # With an `alive` the agent waits longer than with a renewal.
-        my $wrong = $self->make(@places ? Flip::Nftables::PATIENCE : Flip::Nftables::HASTE);
-        return "no kernel lease: $wrong" if $wrong ne '';
+        $wrong = $self->make(@places ? Flip::Nftables::PATIENCE : Flip::Nftables::HASTE);
+        last if $wrong ne '';
     }
-    return 'no kernel lease: the packet filter refuses it';
+    return map { $_ => 'no kernel lease: ' . ($wrong || 'the packet filter refuses it') } keys %addresses;
 }
 
 sub make {
@@ -106,28 +108,27 @@ sub make {
     return $error ? "error $error" : '';
 }
 
-# Returns (1) if the lease is in force, (0, error) if the kernel refuses, and (0, undef) if the lease is over.
+# Returns the systems whose leases are in force, as the keys of a hash. Returns nothing if the kernel refuses.
 sub arm_slot {
-    my ($self, $until, @places) = @_;
+    my ($self, $addresses, @places) = @_;
     my ($old, $new) = $self->{slot} eq 'a' ? qw(a b) : qw(b a);
     for (my $allowance = ALLOWANCE; ; $allowance *= 2) {
         my $before = Flip::Clock::now();
-        my $left = int($until - $before - $allowance);
-        return (0, undef) if $left < SHORTEST;
+        my %left = map { $_ => int($self->{until}{$_} - $before - $allowance) } keys %$addresses;
+        delete @left{grep { $left{$_} < SHORTEST } keys %left};
+        return {} unless %left;
         # Noted before the kernel is asked: whatever it may guard has to be released later.
-        $self->{guarded}{$_->{family}}{$_->{bytes}} = 1 for @places;
+        $self->{guarded}{$_->{family}}{$_->{bytes}} = $_->{system} for @places;
         my @fill = map {
             my $family = $_;
             my @more = map { $_->{family} == $family ? $_->{bytes} : () } @places;
-            ($self->into("guarded$family", undef, @more), $self->into("$new$family", $left, keys %{$self->{guarded}{$family}}));
+            ($self->into("guarded$family", undef, @more), map { $self->into("$new$family", $left{$_}, @{$addresses->{$_}{$family} // []}) } keys %left);
         } 4, 6;
-        my $error = $self->{filter}->transact(map({ Flip::Nftables::flush(NETDEV, $self->{table}, $_) } $new, "${new}4", "${new}6"), @fill);
-        return (0, $error) if $error;
+        return if $self->{filter}->transact(map({ Flip::Nftables::flush(NETDEV, $self->{table}, $_) } $new, "${new}4", "${new}6"), @fill);
         next if Flip::Clock::now() - $before > $allowance;
-        $error = $self->{filter}->transact(Flip::Nftables::flush(NETDEV, $self->{table}, $old), $self->into($new, undef, @{+ETHER_TYPES}));
-        return (0, $error) if $error;
+        return if $self->{filter}->transact(Flip::Nftables::flush(NETDEV, $self->{table}, $old), $self->into($new, undef, @{+ETHER_TYPES}));
         $self->{slot} = $new;
-        return (1);
+        return \%left;
     }
 }
 
@@ -139,7 +140,7 @@ sub into {
 # Stops guarding these addresses, which were removed from the interface. Deletes the table when it guards nothing.
 sub release {
     my ($self, @places) = @_;
-    my @gone = grep { delete $self->{guarded}{$_->{family}}{$_->{bytes}} } @places;
+    my @gone = grep { defined delete $self->{guarded}{$_->{family}}{$_->{bytes}} } @places;
     return unless $self->{made};
     if (grep { %{$self->{guarded}{$_}} } 4, 6) {
         return unless @gone;

@@ -237,6 +237,38 @@ class KernelLeaseTest {
         assertThat(scene.addresses()).containsExactly("192.168.0.2/32");
     }
 
+    /** A table for each system took longer to make than the lease of the profile `fast` lasts. */
+    @Test
+    void allSystemsOfAnInterfaceShareOneTable() {
+        SpokenDriver driver = scene.driver();
+        for (int system = 1; system <= 12; system++) {
+            long unused = driver.renew("s" + system, LONG);
+            assertThat(driver.ask("alive s%d 192.168.0.%d %s".formatted(system, system, GUARDED)))
+                    .isEqualTo("ok");
+        }
+
+        assertThat(scene.rules()).containsOnlyOnce("table netdev");
+        scene.awaitAnswer();
+    }
+
+    @Test
+    void theRenewalOfAnotherSystemDoesNotLengthenALease() {
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("ip", LONG);
+        unused = driver.renew("other", LONG);
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+        assertThat(driver.ask("alive other 192.168.0.2 " + GUARDED)).isEqualTo("ok");
+        scene.awaitAnswer();
+
+        long end = driver.renew("ip", LEASE);
+        assertThat(driver.ask("clock")).startsWith("ok ");
+        unused = driver.renew("other", LONG);
+        assertThat(driver.ask("clock")).startsWith("ok ");
+        driver.signal(Netns.KILL);
+
+        assertNobodyIsServedAfter(end);
+    }
+
     @Test
     void rulesThatSomebodyFlushedAreThereAgainWithTheNextRenewal() {
         SpokenDriver driver = scene.driver();
