@@ -243,7 +243,7 @@ sub forget {
     for my $index (keys %some) {
         my $lease = $self->{leases}{$index} // next;
         $lease->release(@{$some{$index}});
-        delete $self->{leases}{$index} if !$lease->{made};
+        delete $self->{leases}{$index} if $lease->is_empty;
     }
 }
 

@@ -137,12 +137,14 @@ sub into {
     return Flip::Nftables::add(NETDEV, $self->{table}, $set, $timeout, @keys);
 }
 
+sub is_empty { return !grep { %$_ } values %{$_[0]{guarded}} }
+
 # Stops guarding these addresses, which were removed from the interface. Deletes the table when it guards nothing.
 sub release {
     my ($self, @places) = @_;
     my @gone = grep { defined delete $self->{guarded}{$_->{family}}{$_->{bytes}} } @places;
     return unless $self->{made};
-    if (grep { %{$self->{guarded}{$_}} } 4, 6) {
+    if (!$self->is_empty) {
         return unless @gone;
         my @requests = map {
             my $family = $_;

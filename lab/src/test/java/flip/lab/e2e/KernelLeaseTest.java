@@ -285,6 +285,20 @@ class KernelLeaseTest {
     }
 
     @Test
+    void aReleaseAfterAFlushLeavesTheOtherAddressesGuarded() {
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("ip", LONG);
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+        assertThat(driver.ask("alive ip 192.168.0.2 " + GUARDED)).isEqualTo("ok");
+        scene.host().namespace().run("nft", "flush", "ruleset");
+
+        assertThat(driver.ask("down ip 192.168.0.2 " + GUARDED)).isEqualTo("ok");
+
+        scene.awaitAnswer();
+        unused = killedUnderALease(driver);
+    }
+
+    @Test
     void twoDriversOnOneHostLeaveEachOtherAlone() {
         SpokenDriver one = scene.driver();
         SpokenDriver other =
