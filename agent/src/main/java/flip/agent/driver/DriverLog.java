@@ -33,10 +33,11 @@ final class DriverLog {
         }
     }
 
-    /** Logs a line from standard output that no protocol has. */
+    /** Logs a line from standard output that has no effect: a refusal, or one of no protocol. */
     void strange(String line) {
         if (hasPlace()) {
-            log.warn("{} says what is not understood: {}", name, DriverMessage.shown(line));
+            String verb = line.startsWith("refused ") ? "has" : "says what is not understood:";
+            log.warn("{} {} {}", name, verb, DriverMessage.shown(line));
         }
     }
 
