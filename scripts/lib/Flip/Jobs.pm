@@ -1,5 +1,6 @@
 # The main loop of the driver of jobs (docs/driver.md). A job ends with its lease, and with the agent. The agent decides on
-# restarts. `down` is answered when the job is gone, which may be after later requests.
+# restarts. `down` is answered when the job is gone, which may be after later requests. Only this driver gets the line
+# `guard MILLISECONDS`: at its start, and with each configuration.
 package Flip::Jobs;
 use strict;
 use warnings;
@@ -16,7 +17,7 @@ use constant {
 # The tag begins the mark of each job that a driver with this lock starts.
 sub new {
     my ($class, $lines, $tag) = @_;
-    return bless {lines => $lines, tag => $tag, jobs => {}, until => {}, read_at => 0, started => 0}, $class;
+    return bless {lines => $lines, tag => $tag, jobs => {}, until => {}, urgent_grace => 0, read_at => 0, started => 0}, $class;
 }
 
 # Runs until the agent and all jobs are gone.
@@ -52,6 +53,10 @@ sub hear {
     my $lines = $self->{lines};
     if ($line =~ /^renew (\S+) (\d+)$/) {
         $self->{until}{$1} = $2;
+    } elsif ($line =~ /^guard (\d+)$/) {
+        # I3: without a lease, a job must be gone well within the guard. Other servers may not know of a longer one yet.
+        $self->{urgent_grace} = $1 / 4;
+        $_->{urgent_grace} = min($_->{urgent_grace}, $self->{urgent_grace}) for values %{$self->{jobs}};
     } elsif ($line =~ /^(\d+) clock$/) {
         $lines->say("$1", 'ok', sprintf '%.3f', Flip::Clock::told());
     } elsif (my ($id, $verb, $system, $datum, $json) = $line =~ /^(\d+) (alive|down) (\S+) (\S+) (.+)$/) {
@@ -70,7 +75,7 @@ sub start {
     return "unleased the lease of $system has ended" if !$self->is_leased($system);
     my $mark = "$self->{tag} $$ " . ++$self->{started};
     my $job = eval { Flip::Job->start("$system $datum", $mark, Flip::Json::read_value($json)) } // return "failed $@";
-    $job->{system} = $system;
+    @$job{qw(system urgent_grace)} = ($system, $self->{urgent_grace});
     $self->{jobs}{$job->{name}} = $job;
     return 'ok';
 }

@@ -15,7 +15,7 @@ final class JobRequests {
     private JobRequests() {}
 
     /** The request that starts a job with this file. */
-    static Run alive(Run run, Path file, Supervision job, Duration guard) {
+    static Run alive(Run run, Path file, Supervision job) {
         JsonArray command = new JsonArray();
         command.add(file.toString());
         job.run().arguments().forEach(command::add);
@@ -26,8 +26,6 @@ final class JobRequests {
         json.add("environment", environment);
         json.addProperty("restart", job.restart());
         json.addProperty("grace", run.limit().toMillis());
-        // I3: without a lease, the job must be gone well within the guard.
-        json.addProperty("urgent_grace", guard.toMillis() / 4);
         return with(run, json.toString());
     }
 

@@ -72,11 +72,7 @@ final class RunStarter {
                                 found -> {
                                     if (found instanceof Found.Script script) {
                                         answered(
-                                                JobRequests.alive(
-                                                        run,
-                                                        script.file(),
-                                                        job,
-                                                        plan.timing().guard()),
+                                                JobRequests.alive(run, script.file(), job),
                                                 Optional.empty());
                                     } else {
                                         answered(

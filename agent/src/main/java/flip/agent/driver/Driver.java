@@ -44,6 +44,9 @@ final class Driver implements ResidentProgram {
 
     private Duration answerLimit = PROMPT_LIMIT;
 
+    /** Line that tells the guard. Only the driver of jobs has one. */
+    private Optional<String> guardLine = Optional.empty();
+
     /** End of the lease that was renewed last. */
     private long leaseEndNanos = System.nanoTime();
 
@@ -85,6 +88,12 @@ final class Driver implements ResidentProgram {
     void want(boolean it, Duration limit) {
         wanted = Optional.of(it);
         answerLimit = limit;
+    }
+
+    /** Tells the guard to this process, and to each later one. */
+    void guard(Duration guard) {
+        guardLine = Optional.of("guard " + guard.toMillis());
+        guardLine.filter(line -> ready).ifPresent(this::tell);
     }
 
     /** Requests a run, as {@link DriverRegistry#run} says. */
@@ -173,6 +182,7 @@ final class Driver implements ResidentProgram {
             ready = true;
             wasReady = true;
             orders.add(new Order.Ready());
+            guardLine.ifPresent(this::tell);
             leases.all(now).forEach(this::tell); // A renewal comes before the alive that needs it.
             will.ready();
         }

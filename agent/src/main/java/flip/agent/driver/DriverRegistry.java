@@ -6,6 +6,7 @@ import flip.agent.script.ScriptFolders;
 import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
+import flip.systems.catalog.Tool;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +71,13 @@ public final class DriverRegistry implements AutoCloseable {
         wish = Optional.of(next);
         names.forEach(this::named);
         drivers.forEach(next::tell);
+    }
+
+    /** Tells the guard in force to the driver of jobs, if {@link #use} has ever named it. */
+    public synchronized void tellJobs(Duration guard) {
+        if (drivers.containsKey(Tool.JOBS)) {
+            named(Tool.JOBS).tell(it -> it.guard(guard));
+        }
     }
 
     /**

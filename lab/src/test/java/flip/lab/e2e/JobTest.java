@@ -8,6 +8,7 @@ import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -169,6 +170,29 @@ class JobTest {
                 .until(() -> writes().stream().anyMatch(it -> !it.accepted()));
         all.forEach(it -> Netns.signal(it, Daemon.CONTINUE));
         awaitWriter("flip1", job);
+    }
+
+    @Test
+    void aLowerGuardAlsoCountsForAJobThatRuns() throws IOException {
+        ClusterFile file = job(WRITER).with("ip", "{'timeout': 5000}");
+        file.json().addProperty("guard", 4000);
+        Files.createFile(out());
+        scene.agents().startAll();
+        int job = awaitWriter("flip1", 0);
+        file.json().addProperty("guard", 400);
+        file.json().addProperty("version", 2);
+        scene.agents().reload("flip1", file);
+        for (String server : List.of("flip", "flip1", "flip2")) {
+            scene.awaitStatus(server, status -> status.configurationVersion() == 2);
+        }
+        // Until then the others wait for the leases that they granted with the former guard.
+        scene.assertNothingMovesFor(Duration.ofSeconds(5));
+        assertThat(awaitWriter("flip1", 0)).isEqualTo(job);
+
+        scene.agents().agent("flip1").signal(Daemon.STOP);
+
+        awaitWriter("flip", 0);
+        assertThat(writes()).allMatch(Write::alone);
     }
 
     @Test
