@@ -5,6 +5,7 @@ import flip.agent.admin.AdminFuzz;
 import flip.agent.cli.migrate.ImportFuzz;
 import flip.agent.disk.PromiseFuzz;
 import flip.agent.driver.DriverFuzz;
+import flip.agent.health.CheckFuzz;
 import flip.agent.net.SealedFuzz;
 import flip.agent.orders.OrderFuzz;
 import flip.agent.script.OutputFuzz;
@@ -31,7 +32,8 @@ enum Target {
     FILES(FilesFuzz::fuzzerTestOneInput, 300, 1_000),
     IMPORT(ImportFuzz::fuzzerTestOneInput, 2_000, 4_000),
     DRIVER(DriverFuzz::fuzzerTestOneInput, 1_000, 2_000),
-    OUTPUT(OutputFuzz::fuzzerTestOneInput, 2_000, 2_000);
+    OUTPUT(OutputFuzz::fuzzerTestOneInput, 2_000, 2_000),
+    CHECK(CheckFuzz::fuzzerTestOneInput, 300, 2_000);
 
     private static final Path RESOURCES =
             Path.of(System.getProperty("flip.repository", ".."), "agent/src/test/resources");
