@@ -84,10 +84,14 @@ public record Guarantees(ImmutableList<String> sentences) {
     private static ImmutableList<String> owners(SystemSpec spec, Catalog catalog) {
         ClusterConfig configuration = catalog.configuration();
         boolean driver = spec.tool() instanceof Tool.Driver;
+        String byDriver =
+                "never, if its driver releases everything within "
+                        + Durations.spelled(configuration.timing().guard());
         String killed =
                 "the owner's agent is killed or hangs, but its host runs on: "
                         + (driver
-                                ? "never, its driver releases everything. If the driver is killed,"
+                                ? byDriver
+                                        + ". If the driver is killed,"
                                         + " too: until `flip release` is run there. If the driver"
                                         + " hangs: until it is killed and `flip release` is run"
                                 : "until `flip release` is run there, or its agent is started"
@@ -122,10 +126,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                         + (configuration.roster().voters().size() == configuration.quorum()
                                 ? "each voter keeps what it has"
                                 : "everything is released"),
-                cutOff
-                        + (driver
-                                ? "never, its driver releases everything when the lease ends"
-                                : released(catalog)),
+                cutOff + (driver ? byDriver : released(catalog)),
                 killed,
                 "the owner's down script fails: never, no other server takes the datum. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");

@@ -91,16 +91,16 @@ class GuaranteesTest {
     @Test
     void aDriverReleasesTheDataOfAKilledAgent() {
         String killed =
-                "  the owner's agent is killed or hangs, but its host runs on: never, its driver"
-                        + " releases everything. If the driver is killed, too: until `flip release` is"
+                "  the owner's agent is killed or hangs, but its host runs on: never, if its driver"
+                        + " releases everything within 375 ms. If the driver is killed, too: until `flip release` is"
                         + " run there. If the driver hangs: until it is killed and `flip release` is"
                         + " run";
 
         assertThat(guarantees(Fixtures.text(Fixtures.resource("config/good/driver.json"))))
                 .containsSubsequence(
                         "How long two servers may hold one datum of ip (stop):",
-                        "  the owner is cut off from the others: never, its driver releases"
-                                + " everything when the lease ends",
+                        "  the owner is cut off from the others: never, if its driver releases"
+                                + " everything within 375 ms",
                         killed,
                         "How long two servers may hold one datum of job (freeze):",
                         killed);
