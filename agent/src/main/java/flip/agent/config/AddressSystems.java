@@ -21,6 +21,7 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -50,14 +51,20 @@ final class AddressSystems {
     /** Processor time of one {@code ip_down}. On a busy host, 50 of them took 0.9 s. */
     private static final Duration RELEASE_BY_SCRIPT = Duration.ofMillis(20);
 
+    private static final String USE_THE_DRIVER =
+            "Write \"driver\": \"ip_driver\" in place of \"alive\" and \"down\". It moves"
+                    + " thousands in a few seconds.";
+
     private final Json.Members root;
     private final Problems problems;
     private final ImmutableList<ServerEntry> servers;
     private final Multimap<InetAddress, Use> uses = ArrayListMultimap.create();
     private final Set<String> withoutInterface = new HashSet<>();
 
-    /** Addresses of the systems so far that scripts must release within the guard. */
-    private int releasedByScript;
+    /** Systems whose addresses scripts move, in the order of the file. */
+    private final List<Scripted> scripted = new ArrayList<>();
+
+    private record Scripted(String system, int addresses, SourcePosition position) {}
 
     /**
      * Use of an address.
@@ -73,12 +80,8 @@ final class AddressSystems {
         this.servers = servers;
     }
 
-    /**
-     * Checks all systems.
-     *
-     * @param catalog empty if the file has other errors
-     */
-    void check(Optional<Catalog> catalog) {
+    /** Checks all systems, also in a file with other errors. */
+    void check() {
         // An agent would remove its server's own address at the start, and lose its network.
         for (Json.Member server : root.object("servers").members()) {
             server.value()
@@ -109,7 +112,9 @@ final class AddressSystems {
                 spec.find("alive")
                         .ifPresent(
                                 alive ->
-                                        checkCount(system.key(), count, alive.position(), catalog));
+                                        checkCount(
+                                                new Scripted(
+                                                        system.key(), count, alive.position())));
             }
         }
     }
@@ -136,28 +141,36 @@ final class AddressSystems {
     }
 
     /** Warns of more addresses than scripts can handle. */
-    private void checkCount(
-            String system, int count, SourcePosition position, Optional<Catalog> catalog) {
-        String remedy =
-                "Write \"driver\": \"ip_driver\" in place of \"alive\" and \"down\". It moves"
-                        + " thousands in a few seconds.";
-        if (count > MOST_BY_SCRIPT) {
+    private void checkCount(Scripted it) {
+        if (it.addresses() > MOST_BY_SCRIPT) {
             problems.warning(
-                    position,
-                    count + " addresses of system " + system + " are too many for scripts",
-                    remedy);
-        } else if (servers.size() > 1
-                && catalog.map(it -> it.systems().get(system))
-                        .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
-                        .isPresent()) {
-            releasedByScript += count;
-            Duration guard = catalog.orElseThrow().configuration().timing().guard();
-            if (RELEASE_BY_SCRIPT.multipliedBy(releasedByScript).compareTo(guard) > 0) {
+                    it.position(),
+                    it.addresses()
+                            + " addresses of system "
+                            + it.system()
+                            + " are too many for scripts",
+                    USE_THE_DRIVER);
+        } else if (servers.size() > 1) {
+            scripted.add(it);
+        }
+    }
+
+    /** Warns of more addresses than scripts release within the guard. Follows {@link #check}. */
+    void checkGuard(Catalog catalog) {
+        Duration guard = catalog.configuration().timing().guard();
+        int released = 0;
+        for (Scripted each : scripted) {
+            SystemSpec spec = catalog.systems().get(each.system());
+            if (spec == null || spec.policy() != SystemSpec.NoQuorumPolicy.STOP) {
+                continue;
+            }
+            released += each.addresses();
+            if (RELEASE_BY_SCRIPT.multipliedBy(released).compareTo(guard) > 0) {
                 problems.warning(
-                        position,
+                        each.position(),
                         "scripts may not release %d addresses within the guard of %s: an address then has two owners"
-                                .formatted(releasedByScript, Durations.spelled(guard)),
-                        remedy);
+                                .formatted(released, Durations.spelled(guard)),
+                        USE_THE_DRIVER);
             }
         }
     }

@@ -44,7 +44,9 @@ public record AgreedCatalogReader(ServerId self) implements CatalogReader {
                             ImmutableList<ServerEntry> servers = cluster.servers();
                             Optional<Catalog> catalog = cluster.catalog(servers, self);
                             if (isNew) {
-                                new AddressSystems(fields, servers).check(catalog);
+                                AddressSystems addresses = new AddressSystems(fields, servers);
+                                addresses.check();
+                                catalog.ifPresent(addresses::checkGuard);
                             }
                             return catalog.filter(it -> !problems.hasErrors());
                         })

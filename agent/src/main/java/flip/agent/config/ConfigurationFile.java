@@ -127,7 +127,9 @@ public final class ConfigurationFile {
         ServerId self =
                 found.orElse(servers.isEmpty() ? new ServerId("nobody") : servers.get(0).id());
         Optional<Catalog> catalog = cluster.catalog(entries, self);
-        new AddressSystems(file, entries).check(catalog);
+        AddressSystems addresses = new AddressSystems(file, entries);
+        addresses.check();
+        catalog.ifPresent(addresses::checkGuard);
         if (problems.hasErrors() || found.isEmpty() || catalog.isEmpty() || own.keys().isEmpty()) {
             return Optional.empty();
         }
