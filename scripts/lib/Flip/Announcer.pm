@@ -29,6 +29,10 @@ sub IPV6_MULTICAST_LOOP() { 19 }
 sub ROUTER() { 0x80000000 }
 sub OVERRIDE() { 0x20000000 }
 sub MSG_DONTWAIT() { 0x40 } # An interface that sends nothing must not hold up the caller.
+sub EAGAIN() { 11 }
+
+# The packet socket for all interfaces. Closing one takes 15 ms, and the caller may have a lease to end meanwhile.
+my $frames;
 
 # Undefined for a loopback, which has no neighbours. Dies with one line if that cannot be found out.
 sub new {
@@ -64,8 +68,9 @@ sub prepare {
     my ($self, $v6) = @_;
     if ($v6) {
         $self->{wire} = $self->wire6;
-    } elsif (!$self->{frames}) {
-        socket($self->{frames}, AF_PACKET, SOCK_RAW, 0) or die "packet socket: $!\n";
+    } elsif (!$frames) {
+        socket(my $opened, AF_PACKET, SOCK_RAW, 0) or die "packet socket: $!\n";
+        $frames = $opened;
     }
 }
 
@@ -101,7 +106,12 @@ sub frame {
     my ($to, $mac) = ($one // "\xff" x 6, $self->{mac});
     my $frame = pack 'a6 a6 n n n C C n a6 a4 a6 a4', $to, $mac, ETH_ARP, 1, 0x0800, 6, 4, $operation, $mac, $sender, $mac_asked, $asked;
     my $where = pack 'S n i S C C a8', AF_PACKET, ETH_ARP, $self->{index}, 0, 0, 6, $to;
-    defined send($self->{frames}, $frame, MSG_DONTWAIT, $where) or die "send: $!\n";
+    return if defined send($frames, $frame, MSG_DONTWAIT, $where);
+    die "send: $!\n" if $! != EAGAIN;
+    # The frames for an interface that sends nothing have filled the socket.
+    undef $frames;
+    $self->prepare(0);
+    defined send($frames, $frame, MSG_DONTWAIT, $where) or die "send: $!\n";
 }
 
 # A socket for ICMPv6 on this interface only.

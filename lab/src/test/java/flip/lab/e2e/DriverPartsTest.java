@@ -204,7 +204,7 @@ class DriverPartsTest {
                 .containsExactly(
                         "ip_driver: cannot announce 10.0.0.1 on eth0: send: Resource temporarily unavailable",
                         "ip_driver: cannot announce ::1 on eth1: send: Resource temporarily unavailable",
-                        "4");
+                        "6");
     }
 
     /**

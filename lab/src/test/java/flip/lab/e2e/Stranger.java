@@ -26,7 +26,8 @@ record Stranger(Host host) {
                 my $packet = pack('N n C C', 0x60000000, length $body, 58, 255) . $bytes . $all . $body;
                 my $frame = $every . $mac . pack('n', 0x86dd) . $packet;
                 my $where = pack 'S n i S C C a8', 17, 0x86dd, $announcer->{index}, 0, 0, 6, $every;
-                defined send($announcer->{frames}, $frame, 0, $where) or die "send: $!";
+                socket my $frames, 17, 3, 0 or die "socket: $!";
+                defined send($frames, $frame, 0, $where) or die "send: $!";
             }
             """;
 
