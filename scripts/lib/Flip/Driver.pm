@@ -65,26 +65,35 @@ sub seconds_to_wait {
     return $left > 0 ? $left / 1000 : 0;
 }
 
-# Carries out the lines in their order. Successive requests of one kind are one step.
+# Carries out the lines in their order. Successive requests of one kind are one step. The agent renews each system before its
+# first `alive`. Such a renewal goes ahead of the `alive`s of other systems, so that all of them remain one step.
 sub hear {
     my ($self, @lines) = @_;
-    my ($verb, @same) = ('');
+    my ($verb, @same, @ahead, %acquires) = ('');
+    my $finish = sub {
+        $self->carry_out('renew', splice @ahead);
+        $self->carry_out($verb, splice @same);
+        ($verb, %acquires) = ('');
+    };
     for my $line (@lines) {
         if (!@same && $line =~ /^(\d{1,18}) clock$/) { # This comes every second, so it takes the shortest way.
             $self->{lines}{unwritten} .= sprintf "%s ok %.3f\n", "$1", Flip::Clock::told();
-        } elsif (my ($new, $request) = request_in($line)) {
-            if ($new ne $verb) {
-                $self->carry_out($verb, @same);
-                ($verb, @same) = ($new);
-            }
-            push @same, $request;
-        } else {
-            $self->carry_out($verb, @same) if @same;
-            ($verb, @same) = ('');
+            next;
+        }
+        my ($new, $request) = request_in($line);
+        if (!defined $new) {
+            $finish->();
             $self->hear_other($line);
+        } elsif ($new eq 'renew' && $verb eq 'alive' && !$acquires{$request->{system}}) {
+            push @ahead, $request;
+        } else {
+            $finish->() if $new ne $verb;
+            $verb = $new;
+            push @same, $request;
+            $acquires{Flip::Lines::decoded($request->{rest} =~ s/ .*//r)} = 1 if $verb eq 'alive';
         }
     }
-    $self->carry_out($verb, @same);
+    $finish->();
     # `clock` is no sign of life: an agent whose core hangs may still ask for it.
     $self->listen_on if defined $self->{will_at} && grep { !/^\d+ clock$/ } @lines;
 }

@@ -20,8 +20,8 @@ sub new {
     return bless {
         addresses => Flip::Addresses->new,
         announcements => Flip::Announcements->new(Flip::Announcements::AFTER_A_TAKE),
-        filter => $filter, no_filter => $no_filter, leaving => undef, kernel_lease => 0,
-        held => {}, owner => {}, leases => {}, until => {},
+        filter => $filter, no_filter => $no_filter, leaving => undef, kernel_lease => undef,
+        held => {}, owner => {}, until => {},
     }, $class;
 }
 
@@ -31,30 +31,21 @@ sub prepare {
     $self->{addresses}->listen(Flip::Addresses::OF_LINKS);
     Flip::Connections::prepare();
     my $filter = $self->{filter} // return "this kernel has no nftables: $self->{no_filter}";
+    my $lease = Flip::KernelLease->new($filter, $self->{until});
     for my $table ($filter->tables) {
         my ($family, $name) = @$table;
-        my @left = $self->left_in($family, $name);
+        my @left = $lease->left_in($name);
         my @wrong = grep { $_ ne '' } $self->{addresses}->remove(@left);
         # An address that is still there stays guarded. Nobody renews its lease, so nobody is served.
         warn "ip_driver: of a former driver: $_\n" for @wrong;
         $filter->transact(Flip::Nftables::delete_table($family, $name)) unless @wrong;
     }
     my $why_not = Flip::KernelLease::why_not($filter);
-    $self->{kernel_lease} = $why_not eq '';
+    $self->{kernel_lease} = $lease if $why_not eq '';
     my $leaving = Flip::Leaving->new($filter);
     # If an `nft` has just timed out, there is no time for another one before `hello`. HASTE then starts none.
     $self->{leaving} = $leaving if $leaving->prepare($filter->is_resting ? Flip::Nftables::HASTE : Flip::Nftables::PATIENCE);
     return $why_not;
-}
-
-sub left_in {
-    my ($self, $family, $name) = @_;
-    my $index = Flip::KernelLease::index_in($name) // return;
-    my $interface = Flip::Place::name_of($index);
-    return map {
-        my $version = $_;
-        map { Flip::Place->found($version, $_, $version == 4 ? 32 : 128, $index, $interface) } $self->{filter}->elements($family, $name, "guarded$version");
-    } 4, 6;
 }
 
 sub is_empty { return !%{$_[0]{held}} }
@@ -78,15 +69,9 @@ sub named { return join "\0", @_ }
 sub take {
     my ($self, @asked) = @_;
     $_->{wrong} = $self->found_wrong($_) // '' for @asked;
-    my %arm;
-    for my $each (good(@asked)) {
-        push @{$arm{$each->{place}{index}}}, $each if $each->{place}{kernel_lease} && $self->{kernel_lease};
-    }
-    for my $index (keys %arm) {
-        my $lease = $self->{leases}{$index} //= Flip::KernelLease->new($self->{filter}, $index, $self->{until});
-        my %wrong = $lease->arm(map { $_->{place} } @{$arm{$index}});
-        @$_{qw(wrong unleased)} = map { $_, $_ eq Flip::KernelLease::ENDED } $wrong{$_->{system}} for @{$arm{$index}};
-    }
+    my @guarded = grep { $_->{place}{kernel_lease} && $self->{kernel_lease} } good(@asked);
+    my %wrong = @guarded ? $self->{kernel_lease}->arm(map { $_->{place} } @guarded) : ();
+    @$_{qw(wrong unleased)} = map { $_, $_ eq Flip::KernelLease::ENDED } $wrong{$_->{system}} for @guarded;
     $self->put_on(good(@asked));
     $self->forget(map { $_->{place} } grep { $_->{place} && !$self->{held}{named(@$_{qw(system datum)})} } @asked);
     return;
@@ -238,25 +223,15 @@ sub give_back {
 
 sub forget {
     my ($self, @places) = @_;
-    my %some;
-    push @{$some{$_->{index}}}, $_ for grep { defined delete $self->{owner}{$_->key} } @places;
-    for my $index (keys %some) {
-        my $lease = $self->{leases}{$index} // next;
-        $lease->release(@{$some{$index}});
-        delete $self->{leases}{$index} if $lease->is_empty;
-    }
+    my @owned = grep { defined delete $self->{owner}{$_->key} } @places;
+    $self->{kernel_lease}->release(@owned) if @owned && $self->{kernel_lease};
 }
 
 # Sets the end of the lease for each of these systems. Returns error texts about the kernel leases, by system.
 sub renew {
     my ($self, %until) = @_;
     @{$self->{until}}{keys %until} = values %until;
-    my %wrong = map { $_ => [] } keys %until;
-    for my $index (sort keys %{$self->{leases}}) {
-        my %there = $self->{leases}{$index}->arm;
-        push @{$wrong{$_}}, $there{$_} for grep { $there{$_} } keys %until;
-    }
-    return map { $_ => join '; ', @{$wrong{$_}} } keys %wrong;
+    return $self->{kernel_lease} ? $self->{kernel_lease}->arm : ();
 }
 
 # A renewal was refused. A system that never had a lease then counts as one whose lease has ended.

@@ -1,6 +1,6 @@
-# The kernel leases on the addresses of one interface. The kernel drops packets from and to a guarded address, unless the
-# address is in a certain set. The kernel itself removes it from the set when the lease of its system ends. No process of ours
-# has to be alive for that. All systems share one table: making a dozen tables takes longer than a short lease lasts.
+# The kernel leases of one driver. The kernel drops packets from and to a guarded address on its interface, unless the address
+# is in a certain set. The kernel itself removes it from the set when the lease of its system ends. No process of ours has to
+# be alive for that. All systems and interfaces share one table: making a dozen tables takes longer than a short lease lasts.
 #
 # A renewal that comes too late must never take effect, wherever this process may have paused. But the kernel knows only for
 # how long an element shall live from now on, not until when. So there are two slots, of which one is in force:
@@ -26,28 +26,43 @@ use constant {
 
 # `until` has the end of the lease for each system. The caller keeps it up to date.
 sub new {
-    my ($class, $filter, $index, $until) = @_;
+    my ($class, $filter, $until) = @_;
     return bless {
-        filter => $filter, table => "$filter->{tag}_${index}_0", index => $index, interface => '', until => $until,
-        slot => 'a', made => 0,
-        guarded => {4 => {}, 6 => {}}, # The system of each address.
+        filter => $filter, table => "$filter->{tag}_leases", until => $until, slot => 'a', made => 0,
+        guarded => {4 => {}, 6 => {}}, # The system of each element.
+        hooked => {},                  # By number, the name of each interface whose packets pass the table.
     }, $class;
 }
 
-# The number of the interface in the name of such a table. Undefined for other tables. Earlier versions counted their tables.
-sub index_in {
-    my ($name) = @_;
-    return $name =~ /_(\d+)_\d+$/ ? $1 : undef;
+# The element of a set for this place: the number of its interface, and its address.
+sub element { return pack('L', $_[0]{index}) . $_[0]{bytes} }
+
+sub index_in { return unpack 'L', $_[0] }
+
+# The places that a table of a former driver guards.
+sub left_in {
+    my ($self, $table) = @_;
+    return if $table ne $self->{table};
+    return map {
+        my $family = $_;
+        map {
+            my ($index, $bytes) = unpack 'L a*';
+            Flip::Place->found($family, $bytes, $family == 4 ? 32 : 128, $index, Flip::Place::name_of($index));
+        } $self->{filter}->elements(NETDEV, $table, "guarded$family");
+    } 4, 6;
 }
 
 # The text of the table. Neighbour discovery needs no rules: the kernel answers for an IPv6 address from that address.
 sub text {
-    my ($table, $interface) = @_;
-    my %field = (to4 => 'ip daddr', from4 => 'ip saddr', asked4 => 'arp daddr ip', says4 => 'arp saddr ip', to6 => 'ip6 daddr', from6 => 'ip6 saddr');
-    my $sets = join '', map { "\tset guarded$_ { type ipv${_}_addr; }\n" } 4, 6;
+    my ($table) = @_;
+    my %field = (
+        to4 => 'iif . ip daddr', asked4 => 'iif . arp daddr ip', to6 => 'iif . ip6 daddr',
+        from4 => 'oif . ip saddr', says4 => 'oif . arp saddr ip', from6 => 'oif . ip6 saddr',
+    );
+    my $sets = join '', map { "\tset guarded$_ { type iface_index . ipv${_}_addr; }\n" } 4, 6;
     for my $slot (qw(a b)) {
         $sets .= "\tset $slot { type ether_type; }\n";
-        $sets .= join '', map { "\tset $slot$_ { type ipv${_}_addr; flags timeout; }\n" } 4, 6;
+        $sets .= join '', map { "\tset $slot$_ { type iface_index . ipv${_}_addr; flags timeout; }\n" } 4, 6;
     }
     my $chains = join '', map {
         my ($name, $family) = ($_, substr $_, -1);
@@ -57,8 +72,18 @@ sub text {
     } sort keys %field;
     my $jumps = sub { join '', map { "\t\t$field{$_} \@guarded" . substr($_, -1) . " goto $_\n" } @_ };
     return "table netdev $table {\n$sets$chains"
-        . "\tchain incoming {\n\t\ttype filter hook ingress device \"$interface\" priority -300;\n" . $jumps->(qw(to4 asked4 to6)) . "\t}\n"
-        . "\tchain outgoing {\n\t\ttype filter hook egress device \"$interface\" priority -300;\n" . $jumps->(qw(from4 says4 from6)) . "\t}\n}\n";
+        . "\tchain incoming {\n" . $jumps->(qw(to4 asked4 to6)) . "\t}\n"
+        . "\tchain outgoing {\n" . $jumps->(qw(from4 says4 from6)) . "\t}\n}\n";
+}
+
+# The text that leads the packets of these interfaces through the table. Takes their names, by number.
+sub hooks {
+    my ($table, %names) = @_;
+    return join '', map {
+        "table netdev $table {\n"
+            . "\tchain in$_ { type filter hook ingress device \"$names{$_}\" priority -300; goto incoming; }\n"
+            . "\tchain out$_ { type filter hook egress device \"$names{$_}\" priority -300; goto outgoing; }\n}\n";
+    } sort keys %names;
 }
 
 # Why this host has no kernel leases, '' if it may have them. Leaves nothing behind. Only a missing or old `nft` or kernel counts.
@@ -66,63 +91,99 @@ sub text {
 sub why_not {
     my ($filter) = @_;
     my $table = "$filter->{tag}_try";
-    my $wrong = $filter->run(text($table, 'lo') . "delete table netdev $table\n", Flip::Nftables::FIRST);
+    my $wrong = $filter->run(text($table) . hooks($table, 1 => 'lo') . "delete table netdev $table\n", Flip::Nftables::FIRST);
     return $wrong if $wrong =~ /is not here|not supported|No such file|Invalid argument|unknown chain hook|syntax error/;
     warn "ip_driver: the trial of a kernel lease failed: $wrong\n" if $wrong ne '';
     return '';
 }
 
-# Guards these addresses, too, and renews the leases of all. Returns an error text for each system, '' for success. After an
+# Guards these places, too, and renews the leases of all. Returns an error text for each system, '' for success. After an
 # error of the packet filter the leases from before are still in force.
 sub arm {
     my ($self, @places) = @_;
-    # The kernel forgets the rules of an interface that gets another name. It ignores those for an alternative name.
-    my $interface = Flip::Place::name_of($self->{index});
-    @$self{qw(interface made)} = ($interface, 0) if $interface ne '' && $interface ne $self->{interface};
-    my %addresses;
+    my (%elements, %systems_on);
     for my $family (4, 6) {
-        my %system_of = (%{$self->{guarded}{$family}}, map { $_->{family} == $family ? @$_{qw(bytes system)} : () } @places);
-        push @{$addresses{$system_of{$_}}{$family}}, $_ for keys %system_of;
+        my %system_of = (%{$self->{guarded}{$family}}, map { $_->{family} == $family ? (element($_), $_->{system}) : () } @places);
+        while (my ($element, $system) = each %system_of) {
+            push @{$elements{$system}{$family}}, $element;
+            $systems_on{index_in($element)}{$system} = 1;
+        }
     }
-    my $wrong = '';
-    for my $attempt (1, 2) {
-        my $leased = $self->{made} && $self->arm_slot(\%addresses, @places);
-        return map { $_ => $leased->{$_} ? '' : ENDED } keys %addresses if $leased;
-        # There is no table yet, or somebody deleted all rules.
-        $self->{made} = 0;
-        # With an `alive` the agent waits longer than with a renewal.
-        $wrong = $self->make(@places ? Flip::Nftables::PATIENCE : Flip::Nftables::HASTE);
-        last if $wrong ne '';
+    return unless %elements;
+    my ($names, $unhooked) = $self->names_of(keys %systems_on);
+    # With an `alive` the agent waits longer than with a renewal.
+    my $milliseconds = @places ? Flip::Nftables::PATIENCE : Flip::Nftables::HASTE;
+    my $leased = $self->{made} && $self->arm_slot(\%elements, @places);
+    if (!$leased) { # There is no table yet, or somebody deleted all rules.
+        my $wrong = $self->make($milliseconds, %$names);
+        $leased = $wrong eq '' && $self->arm_slot(\%elements, @places);
+        return map { $_ => 'no kernel lease: ' . ($wrong || 'the packet filter refuses it') } keys %elements if !$leased;
     }
-    return map { $_ => 'no kernel lease: ' . ($wrong || 'the packet filter refuses it') } keys %addresses;
+    %$unhooked = (%$unhooked, $self->hook($milliseconds, %$names));
+    my %wrong = map { $_ => $leased->{$_} ? '' : ENDED } keys %elements;
+    for my $index (keys %$unhooked) {
+        $wrong{$_} = "no kernel lease: $unhooked->{$index}" for keys %{$systems_on{$index}};
+    }
+    return %wrong;
 }
 
+# Returns the names of these interfaces, and an error text for each that `nft` cannot name. Both by number. The kernel ignores
+# the rules for an alternative name, and forgets those of an interface that gets another name. The table is then made anew.
+sub names_of {
+    my ($self, @indexes) = @_;
+    my $hooked = $self->{hooked};
+    my %index_of = reverse %$hooked;
+    my (%names, %wrong);
+    for my $index (@indexes) {
+        my $name = Flip::Place::name_of($index);
+        if ($name =~ /["\\*]/) {
+            $wrong{$index} = "nft cannot name the interface $name: rename it";
+        } elsif ($name ne '') {
+            $names{$index} = $name;
+            $self->{made} = 0 if ($hooked->{$index} // $name) ne $name || ($index_of{$name} // $index) != $index;
+        }
+    }
+    return (\%names, \%wrong);
+}
+
+# Makes the table for these interfaces, in place of a former one. Returns an error text, '' for success.
 sub make {
-    my ($self, $milliseconds) = @_;
-    return "nft cannot name the interface $self->{interface}: rename it" if $self->{interface} =~ /["\\*]/;
-    my $text = "table netdev $self->{table}\ndelete table netdev $self->{table}\n" . text($self->{table}, $self->{interface});
-    my $wrong = $self->{filter}->run($text, $milliseconds);
+    my ($self, $milliseconds, %names) = @_;
+    my $table = $self->{table};
+    $self->{made} = 0;
+    my $wrong = $self->{filter}->run("table netdev $table\ndelete table netdev $table\n" . text($table) . hooks($table, %names), $milliseconds);
     return $wrong if $wrong ne '';
-    $self->{made} = 1;
     my $error = $self->{filter}->transact(map { $self->into("guarded$_", undef, keys %{$self->{guarded}{$_}}) } 4, 6);
+    @$self{qw(made hooked)} = (!$error, \%names);
     return $error ? "error $error" : '';
+}
+
+# Adds those of the interfaces that the table lacks. Returns an error text for each that it still lacks, by number.
+sub hook {
+    my ($self, $milliseconds, %names) = @_;
+    delete @names{keys %{$self->{hooked}}};
+    return unless %names;
+    my $wrong = $self->{filter}->run(hooks($self->{table}, %names), $milliseconds);
+    return map { $_ => $wrong } keys %names if $wrong ne '';
+    @{$self->{hooked}}{keys %names} = values %names;
+    return;
 }
 
 # Returns the systems whose leases are in force, as the keys of a hash. Returns nothing if the kernel refuses.
 sub arm_slot {
-    my ($self, $addresses, @places) = @_;
+    my ($self, $elements, @places) = @_;
     my ($old, $new) = $self->{slot} eq 'a' ? qw(a b) : qw(b a);
     for (my $allowance = ALLOWANCE; ; $allowance *= 2) {
         my $before = Flip::Clock::now();
-        my %left = map { $_ => int($self->{until}{$_} - $before - $allowance) } keys %$addresses;
+        my %left = map { $_ => int($self->{until}{$_} - $before - $allowance) } keys %$elements;
         delete @left{grep { $left{$_} < SHORTEST } keys %left};
         return {} unless %left;
         # Noted before the kernel is asked: whatever it may guard has to be released later.
-        $self->{guarded}{$_->{family}}{$_->{bytes}} = $_->{system} for @places;
+        $self->{guarded}{$_->{family}}{element($_)} = $_->{system} for @places;
         my @fill = map {
             my $family = $_;
-            my @more = map { $_->{family} == $family ? $_->{bytes} : () } @places;
-            ($self->into("guarded$family", undef, @more), map { $self->into("$new$family", $left{$_}, @{$addresses->{$_}{$family} // []}) } keys %left);
+            my @more = map { $_->{family} == $family ? element($_) : () } @places;
+            ($self->into("guarded$family", undef, @more), map { $self->into("$new$family", $left{$_}, @{$elements->{$_}{$family} // []}) } keys %left);
         } 4, 6;
         return if $self->{filter}->transact(map({ Flip::Nftables::flush(NETDEV, $self->{table}, $_) } $new, "${new}4", "${new}6"), @fill);
         next if Flip::Clock::now() - $before > $allowance;
@@ -137,23 +198,21 @@ sub into {
     return Flip::Nftables::add(NETDEV, $self->{table}, $set, $timeout, @keys);
 }
 
-sub is_empty { return !grep { %$_ } values %{$_[0]{guarded}} }
-
-# Stops guarding these addresses, which were removed from the interface. Deletes the table when it guards nothing.
+# Stops guarding these places, whose addresses were removed. Deletes the table when it guards nothing.
 sub release {
     my ($self, @places) = @_;
-    my @gone = grep { defined delete $self->{guarded}{$_->{family}}{$_->{bytes}} } @places;
+    my @gone = grep { defined delete $self->{guarded}{$_->{family}}{element($_)} } @places;
     return unless $self->{made};
-    if (!$self->is_empty) {
+    if (grep { %{$self->{guarded}{$_}} } 4, 6) {
         return unless @gone;
         my @requests = map {
             my $family = $_;
-            Flip::Nftables::remove(NETDEV, $self->{table}, "guarded$family", map { $_->{bytes} } grep { $_->{family} == $family } @gone);
+            Flip::Nftables::remove(NETDEV, $self->{table}, "guarded$family", map { element($_) } grep { $_->{family} == $family } @gone);
         } 4, 6;
         $self->{made} = 0 == $self->{filter}->transact(@requests);
     } else {
         $self->{filter}->transact(Flip::Nftables::delete_table(NETDEV, $self->{table}));
-        $self->{made} = 0;
+        @$self{qw(made hooked)} = (0, {});
     }
 }
 

@@ -58,7 +58,7 @@ sub run {
     }
     close $in;
     close $out;
-    my $given = print {$words} $text; # Less than fits into a pipe.
+    my $given = print {$words} $text; # A pipe takes the text for 250 interfaces without a wait.
     $given &&= close $words;
     my ($said_all, $ended) = said_until($said, $until);
     my $code = $ended ? ended_by($child, $until) : undef;

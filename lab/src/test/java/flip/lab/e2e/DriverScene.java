@@ -18,6 +18,9 @@ final class DriverScene implements AutoCloseable {
     static final String ON_ETH0 = "{\"interface\": \"eth0\"}";
     static final String GUARDED = "{\"interface\": \"eth0\", \"kernel_lease\": true}";
 
+    /** Ticks of the kernel's clock, and a client that reads the time before it asks. */
+    static final Duration TOLERANCE = Duration.ofMillis(8);
+
     private final Path folder;
     private final Laboratory lab =
             Laboratory.open(List.of("one"), List.of(ADDRESS), Duration.ofMillis(5));
@@ -98,6 +101,20 @@ final class DriverScene implements AutoCloseable {
                                         ADDRESS, "one", System.nanoTime(), SpokenDriver.PATIENCE))
                 .as("an answer")
                 .isPresent();
+    }
+
+    /** The client gets no answer to a question after that end of a lease. */
+    void assertNobodyIsServedAfter(long end) {
+        long from = end + TOLERANCE.toNanos();
+        assertThat(
+                        lab.answers()
+                                .await(
+                                        ADDRESS,
+                                        from,
+                                        any -> any.askedAt() > from,
+                                        Duration.ofMillis(800)))
+                .as("an answer to a question after the end of the lease")
+                .isEmpty();
     }
 
     /** The kernel's list of addresses that are not the host's own. */

@@ -25,9 +25,6 @@ class KernelLeaseTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
 
-    /** Ticks of the kernel's clock, and a client that reads the time before it asks. */
-    private static final Duration TOLERANCE = Duration.ofMillis(8);
-
     @TempDir private Path folder;
     private DriverScene scene;
 
@@ -129,7 +126,7 @@ class KernelLeaseTest {
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
         assertThat(driver.exitCode()).isNotZero();
-        assertNobodyIsServedAfter(end);
+        scene.assertNobodyIsServedAfter(end);
         return end;
     }
 
@@ -168,7 +165,7 @@ class KernelLeaseTest {
         driver.signal(Daemon.CONTINUE);
 
         assertThat(driver.exitCode()).isNotZero();
-        assertNobodyIsServedAfter(end);
+        scene.assertNobodyIsServedAfter(end);
         assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
     }
 
@@ -216,7 +213,7 @@ class KernelLeaseTest {
         long end = driver.renew("ip", LEASE);
         await().atMost(SpokenDriver.PATIENCE).until(driver::isStopped);
         await().atMost(SpokenDriver.PATIENCE)
-                .until(() -> System.nanoTime() > end + TOLERANCE.toNanos());
+                .until(() -> System.nanoTime() > end + DriverScene.TOLERANCE.toNanos());
         return end;
     }
 
@@ -231,24 +228,10 @@ class KernelLeaseTest {
 
         driver.signal(Daemon.STOP);
 
-        assertNobodyIsServedAfter(end);
+        scene.assertNobodyIsServedAfter(end);
         driver.signal(Daemon.CONTINUE);
         assertThat(driver.next()).isEqualTo("released ip");
         assertThat(scene.addresses()).containsExactly("192.168.0.2/32");
-    }
-
-    /** A table for each system took longer to make than the lease of the profile `fast` lasts. */
-    @Test
-    void allSystemsOfAnInterfaceShareOneTable() {
-        SpokenDriver driver = scene.driver();
-        for (int system = 1; system <= 12; system++) {
-            long unused = driver.renew("s" + system, LONG);
-            assertThat(driver.ask("alive s%d 192.168.0.%d %s".formatted(system, system, GUARDED)))
-                    .isEqualTo("ok");
-        }
-
-        assertThat(scene.rules()).containsOnlyOnce("table netdev");
-        scene.awaitAnswer();
     }
 
     @Test
@@ -266,7 +249,7 @@ class KernelLeaseTest {
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
 
-        assertNobodyIsServedAfter(end);
+        scene.assertNobodyIsServedAfter(end);
     }
 
     @Test
@@ -281,7 +264,7 @@ class KernelLeaseTest {
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
 
-        assertNobodyIsServedAfter(end);
+        scene.assertNobodyIsServedAfter(end);
     }
 
     @Test
@@ -370,12 +353,5 @@ class KernelLeaseTest {
         // On a machine that is busy the one that was killed is not gone at once.
         await().atMost(SpokenDriver.PATIENCE).until(() -> driver.ask(ALIVE).equals("ok"));
         scene.awaitAnswer();
-    }
-
-    private void assertNobodyIsServedAfter(long end) {
-        long from = end + TOLERANCE.toNanos();
-        assertThat(scene.lab().answers().await(ADDRESS, from, any -> any.askedAt() > from, LEASE))
-                .as("an answer to a question after the end of the lease")
-                .isEmpty();
     }
 }

@@ -1,0 +1,145 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.DriverScene.ADDRESS;
+import static flip.lab.e2e.DriverScene.GUARDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A router has a system for each of many interfaces. A run of nft takes 20 ms, and so does the
+ * closing of a packet socket. One for each interface would outlast a lease.
+ */
+@NeedsNamespaces
+class ManyInterfacesTest {
+    private static final int MANY = 12;
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    @TempDir private Path folder;
+    private DriverScene scene;
+
+    @BeforeEach
+    void build() {
+        scene = new DriverScene(folder);
+    }
+
+    @AfterEach
+    void remove() {
+        scene.close();
+    }
+
+    /** Makes an interface, and returns the config of a guarded address on it. */
+    private String another(int number) {
+        Netns host = scene.host().namespace();
+        host.ip("link", "add", "v" + number, "up", "type", "veth", "peer", "w" + number);
+        host.ip("link", "set", "w" + number, "up");
+        return GUARDED.replace(Host.INTERFACE, "v" + number);
+    }
+
+    /** Asks as the agent does: each system is renewed just before its first `alive`. */
+    private void acquireMany(SpokenDriver driver) {
+        double now = Double.parseDouble(driver.ask("clock").substring("ok ".length()));
+        List<String> lines = new ArrayList<>();
+        for (int each = 1; each <= MANY; each++) {
+            lines.add("renew s%d %d".formatted(each, (long) now + LONG.toMillis()));
+            lines.add("%d alive s%d 192.168.%d.1 %s".formatted(each, each, each, another(each)));
+        }
+        driver.say(String.join("\n", lines));
+        for (int each = 1; each <= MANY; each++) {
+            assertThat(driver.next()).isEqualTo(each + " ok");
+        }
+        assertThat(driver.ask("clock")).startsWith("ok ");
+    }
+
+    @Test
+    void allKernelLeasesTakeOneRunOfNft() throws IOException {
+        Tools tools =
+                new Tools(folder)
+                        .fake(
+                                "nft",
+                                "echo nft >> \"${0%/*}/calls\"",
+                                "PATH=${PATH#*:}",
+                                "exec nft \"$@\"");
+        SpokenDriver driver = scene.start(Map.of("PATH", folder + ":" + System.getenv("PATH")));
+        assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
+        int before = tools.calls().size();
+
+        acquireMany(driver);
+
+        assertThat(tools.calls()).hasSize(before + 1);
+        assertThat(scene.rules()).containsOnlyOnce("table netdev");
+    }
+
+    @Test
+    void allAnnouncementsShareOneSocket() throws IOException {
+        SpokenDriver driver = scene.driver();
+        Path sockets = Path.of("/proc/" + driver.pid() + "/net/packet");
+        int before = Files.readAllLines(sockets).size();
+
+        acquireMany(driver);
+
+        assertThat(Files.readAllLines(sockets)).hasSize(before + 1);
+    }
+
+    @Test
+    void theLeaseOfAnAddressOnOneInterfaceDoesNotCountOnAnother() {
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("other", LONG);
+        assertThat(driver.ask("alive other %s %s".formatted(ADDRESS, another(1)))).isEqualTo("ok");
+        unused = driver.renew("ip", LONG);
+        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
+        scene.awaitAnswer();
+
+        long end = driver.renew("ip", Duration.ofMillis(800));
+        assertThat(driver.ask("clock")).startsWith("ok ");
+        driver.signal(Netns.KILL);
+
+        scene.assertNobodyIsServedAfter(end);
+        assertThat(announced(Host.INTERFACE)).isEqualTo("send: No buffer space available");
+        assertThat(announced("v1")).isEqualTo("sent");
+    }
+
+    /** The kernel tells the sender of a frame that it has dropped it. */
+    private String announced(String networkInterface) {
+        return scene.host()
+                .namespace()
+                .run(
+                        "perl",
+                        "-I" + Repository.root().resolve("scripts/lib"),
+                        "-MFlip::Announcer",
+                        "-e",
+                        "print eval { Flip::Announcer->new(shift)->announce(Flip::Announcer::ipv4(shift)); 'sent' } // $@",
+                        networkInterface,
+                        ADDRESS)
+                .strip();
+    }
+
+    @Test
+    void anInterfaceThatIsMadeAnewIsGuardedAgain() {
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("ip", LONG);
+        unused = driver.renew("other", LONG);
+        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
+        String request = " other 192.168.1.1 " + another(1);
+        assertThat(driver.ask("alive" + request)).isEqualTo("ok");
+        assertThat(driver.ask("down" + request)).isEqualTo("ok");
+
+        scene.host().namespace().ip("link", "delete", "v1");
+        assertThat(driver.ask("alive other 192.168.1.1 " + another(1))).isEqualTo("ok");
+
+        assertThat(scene.rules())
+                .containsOnlyOnce("hook ingress device \"v1\"")
+                .containsOnlyOnce("hook ingress device \"eth0\"");
+        scene.awaitAnswer();
+    }
+}
