@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Network interfaces of this host. */
@@ -24,6 +25,9 @@ public final class Interfaces {
 
     private static final int WITHOUT_ARP = 0x80;
 
+    /** Names that no interface can have. As a path, they would lead to another folder. */
+    private static final Pattern NO_NAME = Pattern.compile("(?s)\\.{0,2}|all|default|.*[/\\x00].*");
+
     private static final Splitter LINK_WORDS =
             Splitter.on(CharMatcher.anyOf(":@\\ ")).omitEmptyStrings();
 
@@ -34,6 +38,9 @@ public final class Interfaces {
      * none. Where nobody can say so, the interface counts as there.
      */
     public static Optional<String> main(String name) {
+        if (NO_NAME.matcher(name).matches()) {
+            return Optional.empty();
+        }
         if (!Files.isDirectory(MAIN_NAMES) || Files.isDirectory(MAIN_NAMES.resolve(name))) {
             return Optional.of(name);
         }
@@ -92,9 +99,10 @@ public final class Interfaces {
      * another interface, such as lo. That is how Linux does it, unless arp_ignore is set.
      */
     public static boolean answersForOthers(String main) {
-        return Stream.of("all", main)
-                .map(name -> MAIN_NAMES.resolve(name).resolve("arp_ignore"))
-                .allMatch(Interfaces::isZero);
+        return !NO_NAME.matcher(main).matches()
+                && Stream.of("all", main)
+                        .map(name -> MAIN_NAMES.resolve(name).resolve("arp_ignore"))
+                        .allMatch(Interfaces::isZero);
     }
 
     private static boolean isZero(Path setting) {

@@ -2,8 +2,12 @@ package flip.agent.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class InterfacesTest {
     /** A container may lack the files that tell. */
@@ -24,5 +28,24 @@ class InterfacesTest {
                 .allSatisfy(name -> assertThat(Interfaces.main(name, links)).contains("eth0"));
         assertThat(List.of("front", "if7", "mtu", "2"))
                 .allSatisfy(name -> assertThat(Interfaces.main(name, links)).isEmpty());
+    }
+
+    @Test
+    void aPathIsNoInterface(@TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("arp_ignore"), "0");
+
+        assertThat(
+                        List.of(
+                                folder.toString(),
+                                "../conf/lo",
+                                "lo/",
+                                "..",
+                                ".",
+                                "",
+                                "all",
+                                "default",
+                                "a\0"))
+                .allSatisfy(name -> assertThat(Interfaces.main(name)).isEmpty())
+                .noneMatch(Interfaces::answersForOthers);
     }
 }
