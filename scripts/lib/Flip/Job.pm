@@ -9,7 +9,6 @@ use constant {
     KEEPER => __FILE__ =~ s{Flip/Job\.pm$}{keeper.pl}r,
     AT_ONCE => 1 << 16,
     LONGEST_LINE => 900,
-    MOST_LINES => 50, # Of one reading. The log takes no more.
 };
 
 # Starts a job. Dies with one line on failure.
@@ -73,15 +72,21 @@ sub how_it_ended {
     return 'the job ended ' . ($signal ? "by signal $signal" : 'with exit code ' . ($self->{status} >> 8)) . ($last ? ", and last said: $last" : '');
 }
 
-# Passes on what the job has printed.
+# Passes on what the job has printed, at most so many lines. Returns their number. The other lines cost nothing: a client of
+# the job may choose its output, and the driver has leases to end.
 sub forward {
-    my ($self) = @_;
-    my $count = sysread($self->{output} // (return), $self->{rest}, AT_ONCE, length $self->{rest}) // return;
+    my ($self, $most) = @_;
+    my $count = sysread($self->{output} // (return 0), $self->{rest}, AT_ONCE, length $self->{rest}) // return 0;
     delete $self->{output} if !$count;
-    my @lines = map { substr $_, 0, LONGEST_LINE } split /\n/, $self->{rest}, -1;
-    $self->{rest} = $count ? pop @lines : '';
-    $self->{last} = $lines[-1] if @lines;
-    syswrite STDERR, "$self->{name}: $_\n" for splice @lines, 0, MOST_LINES;
+    $self->{rest} .= "\n" if !$count && $self->{rest} ne '';
+    my $complete = substr $self->{rest}, 0, rindex($self->{rest}, "\n") + 1, '';
+    $self->{rest} = substr $self->{rest}, 0, LONGEST_LINE;
+    chop $complete or return 0;
+    $self->{last} = substr $complete, rindex($complete, "\n") + 1, LONGEST_LINE;
+    my @lines = split /\n/, $complete, $most + 1;
+    splice @lines, $most if @lines > $most;
+    syswrite STDERR, "$self->{name}: " . substr($_, 0, LONGEST_LINE) . "\n" for @lines;
+    return scalar @lines;
 }
 
 1;

@@ -12,6 +12,7 @@ use Flip::Json;
 use constant {
     ENDING_PERIOD => 20, # Milliseconds between two looks at a job that should end.
     OUTPUT_PAUSE => 50,  # Milliseconds between two readings of output.
+    MOST_LINES => 50,    # Of one reading, for all jobs together. The log takes no more.
 };
 
 # The tag begins the mark of each job that a driver with this lock starts.
@@ -44,7 +45,8 @@ sub pause {
     my $reads = $self->{read_at} <= $now;
     push @moments, $self->{read_at} if !$reads;
     $self->{lines}->wait(@moments ? max(0, min(@moments) - $now) / 1000 : undef, $reads ? map { $_->pipes } @jobs : ()) or return;
-    $_->forward for @jobs;
+    my $left = MOST_LINES;
+    $left -= $_->forward($left) for @jobs;
     $self->{read_at} = Flip::Clock::now() + OUTPUT_PAUSE;
 }
 
@@ -103,14 +105,14 @@ sub look {
 
 sub report_end {
     my ($self, $job) = @_;
-    $job->forward;
+    $job->forward(MOST_LINES);
     my $again = $job->{restart} eq 'always' || ($job->{restart} eq 'on-failure' && $job->{status});
     $self->{lines}->say($again ? 'failed' : 'finished', $job->{name}, $job->how_it_ended);
 }
 
 sub forget {
     my ($self, $job) = @_;
-    $job->forward;
+    $job->forward(MOST_LINES);
     delete $self->{jobs}{$job->{name}};
     $self->{lines}->say($_, 'ok') for @{$job->{downs} // []};
     my $others = grep { $_->{system} eq $job->{system} && $_->{unleased} } values %{$self->{jobs}};

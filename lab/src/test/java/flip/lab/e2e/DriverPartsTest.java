@@ -320,4 +320,26 @@ class DriverPartsTest {
                                 "Flip::Place::index_of($_) for qw(dccp lo);"))
                 .containsExactly("lo");
     }
+
+    /** A client of a job may choose what the job prints. To split all of it took seconds. */
+    @Test
+    void ofTheOutputOfAllJobsOnly50LinesAndTheLastOnesAreLookedAt() throws IOException {
+        assertThat(
+                        said(
+                                "my $written = 0;",
+                                "BEGIN { *CORE::GLOBAL::syswrite = sub (*$;$$) { $written++ } }",
+                                "use Flip::Jobs;",
+                                "sub Lines::wait { 1 }",
+                                "my $jobs = Flip::Jobs->new(bless({}, 'Lines'), 'tag');",
+                                "$jobs->{until}{s} = 0;",
+                                "for my $name (1 .. 3) {",
+                                "    pipe my $output, my $its;",
+                                "    print {$its} \"\\n\" x 60_000, \"last of $name\\nbegun\";",
+                                "    close $its;",
+                                "    $jobs->{jobs}{$name} = bless {name => $name, system => 's', rest => '', output => $output}, 'Flip::Job';",
+                                "}",
+                                "$jobs->pause;",
+                                "print \"$written\\n\", map { \"$_->{last}, $_->{rest}\\n\" } @{$jobs->{jobs}}{1 .. 3};"))
+                .containsExactly("50", "last of 1, begun", "last of 2, begun", "last of 3, begun");
+    }
 }
