@@ -164,6 +164,10 @@ public final class StatusReportBuilder {
             return; // No server was ever up.
         }
         List<ServerId> behind = status.behind(status.view().epoch());
+        if (status.servers().values().stream()
+                .anyMatch(it -> it.reached() && it.settled() > status.view().epoch())) {
+            problems.add(status.self() + " has not heard of the last agreement");
+        }
         status.servers()
                 .forEach(
                         (id, server) -> {

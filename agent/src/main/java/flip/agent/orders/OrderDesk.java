@@ -200,7 +200,9 @@ public final class OrderDesk {
             }
             Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
         }
-        return configures ? awaitServers(deadline) : List.of();
+        // These orders take something away, so no arrival shows that a server has heard of them.
+        boolean restricts = List.of("ban", "drain", "pause").contains(request.text("command"));
+        return configures || restricts ? awaitServers(deadline) : List.of();
     }
 
     /** Waits until no server that is up acts on the former configuration. */

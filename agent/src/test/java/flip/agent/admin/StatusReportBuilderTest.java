@@ -216,6 +216,13 @@ class StatusReportBuilderTest {
     }
 
     @Test
+    void aServerKnowsThatAnotherActsOnALaterView() {
+        settled = 10;
+
+        assertThat(report().problems()).contains("flip has not heard of the last agreement");
+    }
+
+    @Test
     void everyServerShowsTheProblemsOfTheOthers() {
         told = ImmutableSet.copyOf(Header.Problem.values());
 

@@ -134,7 +134,12 @@ class EverydayTest {
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.output()).contains("flip1 may still act on the former configuration");
         scene.awaitProblem("flip", "flip1 has not carried out the last agreement");
+        scene.awaitProblem("flip1", "flip1 has not heard of the last agreement");
+        Command.Result paused = Command.attempt("", Scene.PATIENCE, scene.command("flip", "pause"));
+        assertThat(paused.exitCode()).isEqualTo(2);
+        assertThat(paused.output()).contains("flip1 may still act on the former configuration");
         deaf.run("nft", "delete table ip deaf");
+        flip("resume");
         scene.awaitStatus("flip", status -> status.problems().isEmpty());
         assertThat(scene.lab().timeline().holders(FIRST)).isEmpty();
     }
