@@ -40,6 +40,13 @@ final class DatagramSockets {
     private static final int MOST_IN_A_ROW = 32;
 
     /**
+     * Most reads of all sockets before the timers get their time. After that, each socket is read
+     * only once. Otherwise a flood with the addresses of many servers would delay the end of a
+     * lease.
+     */
+    static final int MOST_BEFORE_TIMERS = 4 * MOST_IN_A_ROW;
+
+    /**
      * Most datagrams with an unknown salt that are opened in such a row, on the socket of a server.
      * Each needs a new key, and so costs three times as much. A server that starts needs only one.
      */
@@ -74,6 +81,9 @@ final class DatagramSockets {
     private int inTurn;
 
     private long turnNanos = System.nanoTime();
+
+    /** Reads since the event loop last ran its timers and tasks. */
+    private int beforeTimers;
 
     /** Opens the shared socket. Any thread may call this. */
     DatagramSockets(
@@ -206,7 +216,12 @@ final class DatagramSockets {
      */
     private void read(DatagramChannel socket, SelectionKey key) {
         int newSalts = 0;
-        for (int reads = 0; reads < MOST_IN_A_ROW; reads++) {
+        if (beforeTimers == 0) {
+            loop.execute(() -> beforeTimers = 0);
+        }
+        int most = beforeTimers < MOST_BEFORE_TIMERS ? MOST_IN_A_ROW : 1;
+        for (int reads = 0; reads < most; reads++) {
+            beforeTimers++;
             try {
                 if (!(socket.receive(buffer.clear()) instanceof InetSocketAddress from)) {
                     return;
@@ -219,7 +234,7 @@ final class DatagramSockets {
                     counts.count(NetworkEvent.NEW_SALTS, from);
                     continue;
                 }
-                payloadIntake.received(from, PayloadReceiver.Way.DATAGRAM, datagram);
+                payloadIntake.received(from, datagram);
                 if (socket == shared && isTurnUsedUp()) {
                     counts.count(NetworkEvent.FLOOD, from);
                     pause(key);

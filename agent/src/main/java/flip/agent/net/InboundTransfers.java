@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
@@ -38,11 +39,14 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
 
     /**
      * Most bytes in a second from one server, and from all strangers together. To open a megabyte
-     * keeps the event loop from the pings for 50 ms.
+     * takes 50 ms of a core.
      */
     static final int LIMIT_BYTES_A_SECOND = 4 * Sealer.FRAME_LIMIT_BYTES;
 
-    private final PayloadIntake payloadIntake;
+    /** Most bytes from one connection before the other sockets and the timers get their time. */
+    private static final int MOST_IN_A_ROW_BYTES = 16 * 1024;
+
+    private final FrameOpener frameOpener;
     private final NetworkEventLog counts;
     private final Duration timeout;
     private final Predicate<InetAddress> isOfServer;
@@ -54,12 +58,12 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     private long secondNanos = System.nanoTime();
 
     InboundTransfers(
-            PayloadIntake payloadIntake,
+            FrameOpener frameOpener,
             NetworkEventLog counts,
             Duration timeout,
             Predicate<InetAddress> isOfServer) {
         this.isOfServer = isOfServer;
-        this.payloadIntake = payloadIntake;
+        this.frameOpener = frameOpener;
         this.counts = counts;
         this.timeout = timeout;
     }
@@ -148,6 +152,9 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
                             open.remove(arrival);
                             arrival.end(NetworkEvent.CONNECTION_CUT);
                         });
+        channel.config()
+                .setRecvByteBufAllocator(
+                        new FixedRecvByteBufAllocator(MOST_IN_A_ROW_BYTES).maxMessagesPerRead(1));
         channel.pipeline().addLast(arrival);
     }
 
@@ -182,9 +189,12 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
                 case TOO_LONG -> end(NetworkEvent.REFUSED_TOO_LONG);
                 case INCOMPLETE -> makeRoom(this);
                 case COMPLETE -> {
-                    ended = true;
-                    payloadIntake.received(from, PayloadReceiver.Way.CONNECTION, frame.sealed());
-                    channel.close();
+                    if (frameOpener.offer(from, ofServer, frame.sealed())) {
+                        ended = true;
+                        channel.close();
+                    } else {
+                        end(NetworkEvent.CONNECTION_REFUSED);
+                    }
                 }
             }
         }

@@ -17,7 +17,7 @@ import javax.crypto.spec.GCMParameterSpec;
  * <p>A repeated datagram is opened again. Only the core can tell, by the sequence number inside,
  * that it is old.
  *
- * <p>Only for the thread of the event loop, because the cipher is reused for each datagram.
+ * <p>Only for one thread, because the cipher is reused for each datagram.
  */
 public final class Opener {
     /**

@@ -20,11 +20,13 @@ final class PayloadIntake {
         return opener.hasKnownSalt(sealed);
     }
 
-    void received(InetSocketAddress from, Way way, byte[] sealed) {
+    /** Takes a datagram. Frames go to the {@link FrameOpener} first. */
+    void received(InetSocketAddress from, byte[] sealed) {
+        opened(from, Way.DATAGRAM, opener.open(sealed, Sealer.DATAGRAM_LIMIT_BYTES));
+    }
+
+    void opened(InetSocketAddress from, Way way, OpenResult openResult) {
         boolean datagram = way == Way.DATAGRAM;
-        OpenResult openResult =
-                opener.open(
-                        sealed, datagram ? Sealer.DATAGRAM_LIMIT_BYTES : Sealer.FRAME_LIMIT_BYTES);
         if (openResult instanceof OpenResult.Refused refused) {
             counts.count(refused.why(), from);
         } else if (openResult instanceof OpenResult.Payload payload) {

@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * Port of this server. Short payloads travel as sealed datagrams, longer ones as sealed frames over
  * TCP.
  *
- * <p>All work is done on one event loop, and {@link #send} may be called only there. Packets may be
- * lost, as on any network. A loss that is noticed is counted, and throws nothing.
+ * <p>Only the {@link FrameOpener} works beside the event loop, and {@link #send} may be called only
+ * on the loop. Packets may be lost, as on any network. A loss that is noticed is counted, and
+ * throws nothing.
  */
 // The result of a close or a write is checked where it matters. Elsewhere the close future tells.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -45,6 +46,7 @@ public final class SealedEndpoint implements AutoCloseable {
     private final NetworkEventLog counts = new NetworkEventLog(System::nanoTime, log::warn);
     private final Opener opener;
 
+    private final FrameOpener frameOpener;
     private final InboundTransfers inboundTransfers;
     private final OutboundTransfers outboundTransfers;
 
@@ -69,14 +71,16 @@ public final class SealedEndpoint implements AutoCloseable {
         warmUp(sealer, opener);
         PayloadIntake payloadIntake = new PayloadIntake(opener, payloadReceiver, counts);
         this.udp = new DatagramSockets((IoEventLoop) loop, at, payloadIntake, counts);
+        this.frameOpener = new FrameOpener(loop, keys, payloadIntake);
         this.inboundTransfers =
-                new InboundTransfers(payloadIntake, counts, transferTimeout, udp::isOfServer);
+                new InboundTransfers(frameOpener, counts, transferTimeout, udp::isOfServer);
         this.outboundTransfers =
                 new OutboundTransfers(loop, counts, transferTimeout, at.getAddress());
 
         try {
             this.tcp = awaitBound("tcp", connections().bind(at));
         } catch (BindRefused e) {
+            frameOpener.close();
             loop.submit(udp::close).awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
             throw e;
         }
@@ -146,6 +150,7 @@ public final class SealedEndpoint implements AutoCloseable {
     public void use(KeyRing others) {
         keys = others;
         opener.use(others);
+        frameOpener.use(others);
         renewSalt();
     }
 
@@ -178,6 +183,7 @@ public final class SealedEndpoint implements AutoCloseable {
     /** Closes the port and ends all transfers. A second call does nothing. */
     @Override
     public void close() {
+        frameOpener.close();
         if (loop.isShuttingDown()) {
             // An event loop that shuts down closes its channels itself.
             return;

@@ -318,6 +318,35 @@ class SealedEndpointTest {
         two.awaitReceived(1);
     }
 
+    /** The end of a lease is a timer. */
+    @Test
+    void aFloodWithTheAddressesOfManyServersLeavesTimeForTimers() throws Exception {
+        TestPeer flooded = peer("127.0.0.1", "secret");
+        List<DatagramSocket> servers = new ArrayList<>();
+        for (int number = 0; number < 20; number++) {
+            servers.add(new DatagramSocket(0, flooded.at().getAddress()));
+            flooded.send((InetSocketAddress) servers.get(number).getLocalSocketAddress(), HELLO);
+        }
+        byte[] recorded = flooded.sealed(HELLO);
+        flooded.send(flooded.at(), HELLO);
+        flooded.awaitReceived(1);
+
+        flooded.whileBusy(
+                () -> {
+                    for (DatagramSocket server : servers) {
+                        for (int number = 0; number < 32; number++) {
+                            server.send(
+                                    new DatagramPacket(recorded, recorded.length, flooded.at()));
+                        }
+                        server.close();
+                    }
+                    return true;
+                });
+
+        flooded.awaitReceived(1 + 20 * 32);
+        assertThat(flooded.mostInATurn()).isLessThan(DatagramSockets.MOST_BEFORE_TIMERS + 32 + 20);
+    }
+
     @Test
     void aServerThatWasNotThereIsHeardWhenItComes() throws Exception {
         TestPeer one = peer("127.0.0.1", "secret");

@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 
 /** Endpoint on loopback with its own event loop, which keeps all that it receives. */
@@ -34,6 +35,8 @@ final class TestPeer implements AutoCloseable {
     private final EventLoopGroup group;
     private final SealedEndpoint endpoint;
     private final InetSocketAddress at;
+    private final AtomicInteger mostInATurn = new AtomicInteger();
+    private int inTurn;
 
     private TestPeer(InetSocketAddress at, KeyRing keys, Duration transferTimeout)
             throws BindRefused {
@@ -47,17 +50,25 @@ final class TestPeer implements AutoCloseable {
                             group,
                             at,
                             keys,
-                            (from, way, payload) ->
-                                    received.add(
-                                            new Received(
-                                                    from,
-                                                    payload,
-                                                    Thread.currentThread().getName())),
+                            (from, way, payload) -> keep(from, payload),
                             transferTimeout);
         } catch (BindRefused e) {
             shutDown();
             throw e;
         }
+    }
+
+    private void keep(InetSocketAddress from, byte[] payload) {
+        if (inTurn++ == 0) {
+            group.execute(() -> inTurn = 0);
+        }
+        mostInATurn.accumulateAndGet(inTurn, Math::max);
+        received.add(new Received(from, payload, Thread.currentThread().getName()));
+    }
+
+    /** Most payloads that came before the event loop ran its timers and tasks. */
+    int mostInATurn() {
+        return mostInATurn.get();
     }
 
     static TestPeer bind(String host, String key) throws IOException {

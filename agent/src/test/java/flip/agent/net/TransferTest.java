@@ -102,6 +102,7 @@ class TransferTest {
         sendAndAwaitEnd(two, frame("another secret", 10_000));
         sendAndAwaitEnd(two, ByteBuffer.allocate(5000).putInt(4000).array());
 
+        two.awaitCount(NetworkEvent.REFUSED_UNKNOWN_VERSION, 1);
         assertThat(two.count(NetworkEvent.REFUSED_TOO_LONG)).isEqualTo(2);
         assertThat(two.count(NetworkEvent.REFUSED_TOO_SHORT)).isEqualTo(1);
         assertThat(two.count(NetworkEvent.REFUSED_NOT_AUTHENTIC)).isEqualTo(1);
