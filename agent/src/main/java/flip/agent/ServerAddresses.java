@@ -71,7 +71,7 @@ final class ServerAddresses implements AutoCloseable {
     /** Names that are being looked up, or wait for that. */
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
 
-    /** Names that had no address at the last look-up. */
+    /** Names that had no usable address at the last look-up. */
     private final Set<String> troubled = ConcurrentHashMap.newKeySet();
 
     /** Starts the look-ups. It has no thread as long as there are no names. */
@@ -218,8 +218,18 @@ final class ServerAddresses implements AutoCloseable {
 
     private void lookUp(Server server) {
         try {
-            found.put(server.host(), resolver.lookUp(server.host(), ipv4));
-            troubled.remove(server.host());
+            InetAddress address = resolver.lookUp(server.host(), ipv4);
+            if (!ipv4 || address instanceof Inet4Address) {
+                found.put(server.host(), address);
+                troubled.remove(server.host());
+            } else if (troubled.add(server.host())) {
+                // The name server may have told another version of IP when this agent started.
+                log.warn(
+                        "the name {} of server {} has only an IPv6 address, but this agent listens"
+                                + " on IPv4: restart it, or set `bind`",
+                        server.host(),
+                        server.id());
+            }
         } catch (UnknownHostException e) {
             if (troubled.add(server.host())) {
                 log.warn(

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Network addresses of the servers. */
@@ -50,6 +51,30 @@ class ServerAddressesTest {
         try (ServerAddresses addresses =
                 new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             await().untilAsserted(() -> assertThat(addresses.of(B)).contains(at("127.0.0.1", 7)));
+        }
+    }
+
+    @Test
+    void anAddressThatThisServerCannotReachReplacesNoOther() {
+        AtomicInteger lookUps = new AtomicInteger();
+        try (ServerAddresses addresses =
+                new ServerAddresses(
+                        roster("10.0.0.1", "10.0.0.2", 7),
+                        InetAddresses.forString("0.0.0.0"),
+                        (host, preferIpv4) -> {
+                            lookUps.incrementAndGet();
+                            return InetAddresses.forString("fd00::2");
+                        })) {
+            AtomicInteger port = new AtomicInteger(7);
+
+            // A name is looked up again only after the former answer was taken in.
+            await().until(
+                            () -> {
+                                addresses.use(roster("10.0.0.1", "name", port.incrementAndGet()));
+                                return lookUps.get() >= 2;
+                            });
+
+            assertThat(addresses.of(B)).contains(at("10.0.0.2", port.get()));
         }
     }
 
