@@ -11,6 +11,7 @@ import flip.agent.disk.DataDir;
 import flip.agent.disk.DataDirRefused;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.script.OfferedPrograms;
+import flip.agent.script.OutputLines;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptRunner;
 import java.io.PrintWriter;
@@ -151,7 +152,12 @@ final class ReleaseCommand implements Callable<Integer> {
                 Optional<String> failure = run.getValue().join();
                 failure.ifPresentOrElse(
                         reason ->
-                                err.println("flip: " + run.getKey() + ": not released: " + reason),
+                                err.println(
+                                        OutputLines.printable(
+                                                "flip: "
+                                                        + run.getKey()
+                                                        + ": not released: "
+                                                        + reason)),
                         () -> out.println(run.getKey() + " released"));
                 all &= failure.isEmpty();
             }

@@ -95,6 +95,15 @@ class PluginsTest {
                         "bad (check) is switched off", "deep", "broken.jar is switched off");
     }
 
+    /** A plugin may quote its config, which comes from any server. */
+    @Test
+    void theReasonOfADriverHasNoControlCharacters() {
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("slow", new Doing("slow", () -> Optional.of("zone \u001b[32m\nforged")));
+
+        assertThat(run(plugins, false).reason()).contains("forged").doesNotContain("\u001b", "\n");
+    }
+
     @Test
     void noDownSucceedsWhileAnAliveHangs() {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
