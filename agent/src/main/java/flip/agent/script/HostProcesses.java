@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +48,16 @@ final class HostProcesses {
      * read of its environment, and any user can arrange that.
      */
     private static final Duration FOREIGN_TIMEOUT = Duration.ofMillis(200);
+
+    /** Most reads of a process that starts another program, and the pause between two. */
+    private static final int MOST_READS = 50;
+
+    private static final Duration START_PAUSE = Duration.ofMillis(1);
+
+    /** Places of {@code vsize} and {@code env_end} after the name in {@code stat}: proc(5). */
+    private static final int MEMORY = 20;
+
+    private static final int ENVIRONMENT_END = 48;
 
     /** Some kernels do not offer this file. */
     private static final boolean HAS_CHILDREN =
@@ -114,7 +126,7 @@ final class HostProcesses {
             // The newest first, as far as their numbers tell.
             for (Path each : Lists.reverse(numbered(all))) {
                 if (owner(each).equals(own)) {
-                    note(each, marked);
+                    note(each, ownEnvironment(each), marked);
                 } else {
                     foreign.add(each);
                 }
@@ -130,7 +142,9 @@ final class HostProcesses {
                     () -> {
                         long bytes = 0;
                         for (int at = 0; at < foreign.size() && bytes < LONGEST_BYTES; at++) {
-                            bytes += note(foreign.get(at), marked);
+                            String environment = text(foreign.get(at).resolve("environ"));
+                            note(foreign.get(at), environment, marked);
+                            bytes += environment.length();
                         }
                     };
             reader = new Thread(reading, "flip-processes");
@@ -149,9 +163,36 @@ final class HostProcesses {
             }
         }
 
-        /** Notes the mark of a process, if it has one. Returns the length of its environment. */
-        private static int note(Path process, Map<String, List<ProcessHandle>> marked) {
-            String environment = text(process.resolve("environ"));
+        /**
+         * Reads the environment of a process of this user. The kernel shows none while the process
+         * starts another program, as the child of a script does at once.
+         */
+        private static String ownEnvironment(Path process) {
+            int seenWithout = 0;
+            for (int reads = 0; reads < MOST_READS && seenWithout < 3; reads++) {
+                Optional<String> environment = readable(process.resolve("environ"));
+                // The stat of a process that flip may not read always looks like a start.
+                if (!environment.equals(Optional.of(""))) {
+                    return environment.orElse("");
+                }
+                String stat = text(process.resolve("stat"));
+                List<String> fields =
+                        Splitter.on(' ')
+                                .splitToList(stat.substring(stat.lastIndexOf(')') + 1).strip());
+                if (fields.size() <= ENVIRONMENT_END || fields.get(MEMORY).equals("0")) {
+                    break; // It has ended, or is a thread of the kernel.
+                } else if (fields.get(ENVIRONMENT_END).equals("0")) {
+                    LockSupport.parkNanos(START_PAUSE.toNanos());
+                } else if (fields.get(ENVIRONMENT_END).equals(fields.get(ENVIRONMENT_END - 1))) {
+                    seenWithout++; // It has none, or the kernel is just filling it in.
+                }
+            }
+            return "";
+        }
+
+        /** Notes the mark of a process, if it has one. */
+        private static void note(
+                Path process, String environment, Map<String, List<ProcessHandle>> marked) {
             Matcher mark = MARK.matcher(environment);
             if (environment.contains(VARIABLE) && mark.find()) {
                 handle(process)
@@ -160,7 +201,6 @@ final class HostProcesses {
                                                 mark.group(1), its -> new CopyOnWriteArrayList<>())
                                         ::add);
             }
-            return environment.length();
         }
     }
 
@@ -214,10 +254,15 @@ final class HostProcesses {
 
     /** Returns the text of a file. Empty when the process is gone, or belongs to another user. */
     private static String text(Path file) {
+        return readable(file).orElse("");
+    }
+
+    private static Optional<String> readable(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(LONGEST_BYTES), StandardCharsets.ISO_8859_1);
+            return Optional.of(
+                    new String(in.readNBytes(LONGEST_BYTES), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
-            return "";
+            return Optional.empty();
         }
     }
 }

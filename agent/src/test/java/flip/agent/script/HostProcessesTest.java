@@ -136,4 +136,23 @@ class HostProcessesTest {
 
         Files.writeString(pipe, ""); // Ends the read. Without a reader, this would wait.
     }
+
+    /** The kernel shows no environment while a process starts another program. */
+    @Test
+    void aProcessThatStartsOneProgramAfterAnotherIsAlwaysFound() throws IOException {
+        String again = "exec /bin/sh -c \"$0\" \"$0\"";
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", again, again);
+        String mark = "again-" + SELF.pid();
+        builder.environment().put(HostProcesses.VARIABLE, mark);
+        HostProcesses processes = new HostProcesses();
+
+        Process process = builder.start();
+        try {
+            for (int search = 0; search < 100; search++) {
+                assertThat(processes.marked(mark)).as("search %d", search).hasSize(1);
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+    }
 }
