@@ -129,6 +129,13 @@ class ConfigCommandTest {
         assertThat(run(inForce, "--save", "--yes")).isEqualTo(ExitCode.FAILED);
 
         assertThat(said.toString()).contains("First add \"id\": \"a\"");
+
+        // The same if the addresses of this host no longer tell the id of the former file.
+        String elsewhere = SYSTEM.formatted("").replace("127.0.0.1", "192.0.2.7");
+        Files.writeString(file, elsewhere);
+        assertThat(run(inForce.replace("127.0.0.1", "192.0.2.7"), "--save", "--yes"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(file).hasContent(elsewhere);
     }
 
     @Test

@@ -142,8 +142,10 @@ final class ConfigCommand implements Callable<Integer> {
             throws CommandFailed {
         LocalIdSource atStart = LocalIdSource.of(Optional.empty());
         Optional<ServerId> self = Optional.of(new ServerId(report.server()));
-        if (settings(old, report, atStart).map(Settings::self).equals(self)
-                && !settings(text, report, atStart).map(Settings::self).equals(self)) {
+        Optional<ServerId> after = settings(text, report, atStart).map(Settings::self);
+        // An agent that is started with its id needs neither file to tell it.
+        if (!after.equals(self)
+                && !after.equals(settings(old, report, atStart).map(Settings::self))) {
             throw new CommandFailed(
                     ExitCode.FAILED,
                     "cannot save: the agent would no longer find out which server it is. First add \"id\": \"%s\" to %s"
