@@ -61,7 +61,7 @@ class DriverPartsTest {
                                 "my $pid = `cat %s/pid`;".formatted(folder),
                                 // Of the child that is an orphan now only the corpse may be left.
                                 "my @left = grep { /^\\S+ \\(sleep\\) [^Z] \\d+ $pid/ }"
-                                        + " map { open my $stat, '<', $_; readline($stat) // '' } glob '/proc/[0-9]*/stat';",
+                                        + " map { my $stat; open($stat, '<', $_) && readline($stat) || '' } glob '/proc/[0-9]*/stat';",
                                 "print scalar(@left), \"\\n\";",
                                 "my $before = Flip::Clock::now();",
                                 "print $filter->run('list tables', Flip::Nftables::HASTE), \"\\n\";",
