@@ -126,6 +126,9 @@ public final class OutputLines {
     /** Includes Unicode's line breaks, and its controls that reorder a line. */
     private static boolean isControl(char c) {
         return (c != '\t' && Character.isISOControl(c))
+                || c == 0x061c
+                || c == 0x200e
+                || c == 0x200f
                 || (c >= 0x2028 && c <= 0x202e)
                 || (c >= 0x2066 && c <= 0x2069);
     }

@@ -27,5 +27,7 @@ class PrintableWriterTest {
         assertThat(written(own)).isEqualTo(own);
         assertThat(written("\u001b]52\u0007\u001b[8m\u009b\r" + (char) 0x202e))
                 .isEqualTo("\\u001b]52\\u0007\\u001b[8m\\u009b\\u000d\\u202e");
+        assertThat(written(new String(new char[] {0x061c, 0x200e, 0x200f})))
+                .isEqualTo("\\u061c\\u200e\\u200f");
     }
 }
