@@ -24,6 +24,12 @@ final class ConflictResolver {
     /** Shortest time between two equal notices about a datum. */
     static final Duration TOLD_PERIOD = Duration.ofSeconds(10);
 
+    /**
+     * Most notices in that time about data that stay. A stranger who claims a thousand addresses
+     * would otherwise push all other events out of the history within a minute.
+     */
+    static final int MOST_TOLD = 10;
+
     /** Time after which a notice is forgotten. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
@@ -32,6 +38,7 @@ final class ConflictResolver {
     private final Map<DatumName, Told> lastNotices = new TreeMap<>();
     private long count;
     private Moment sweepAt = Moment.NEVER;
+    private int toldSinceSweep;
 
     /**
      * Last notice about a datum.
@@ -101,6 +108,7 @@ final class ConflictResolver {
         if (sweepAt.isBefore(now)) {
             lastNotices.values().removeIf(line -> line.at().plus(REMEMBERED).isBefore(now));
             sweepAt = now.plus(TOLD_PERIOD);
+            toldSinceSweep = 0;
         }
         Optional<Told> same =
                 Optional.ofNullable(lastNotices.get(name))
@@ -114,6 +122,9 @@ final class ConflictResolver {
         }
         Optional<String> lasting = Optional.of(rival).filter(it -> stays);
         lastNotices.put(name, new Told(consequence, lasting, now, 0));
+        if (stays && ++toldSinceSweep > MOST_TOLD) {
+            return; // The status still names the rival.
+        }
         long repeats = same.map(Told::repeats).orElse(0L);
         actions.add(
                 new Action.Tell(

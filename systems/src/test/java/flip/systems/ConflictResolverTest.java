@@ -11,12 +11,15 @@ import static flip.systems.ReconcilerTest.holding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Notice;
+import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.Conflict;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -179,5 +182,21 @@ class ConflictResolverTest {
                         "ip/1 is claimed by another host, 02:00:00:00:00:07: it is announced"
                                 + " again (and 5 more times since the last notice)");
         assertThat(stage.reconciler.conflictResolver().count()).isEqualTo(7);
+    }
+
+    @Test
+    void claimsForManyDataAreAllAnsweredButFewAreReported() {
+        List<Action> actions = new ArrayList<>();
+        ConflictResolver resolver = new ConflictResolver(Rules.ALL, actions);
+
+        for (int datum = 0; datum < 30; datum++) {
+            resolver.resolve(at(0), new DatumName("ip", "d" + datum), Conflict.YIELD, RIVAL, true);
+        }
+
+        assertThat(actions).filteredOn(Action.Defend.class::isInstance).hasSize(30);
+        assertThat(actions)
+                .filteredOn(Action.Tell.class::isInstance)
+                .hasSize(ConflictResolver.MOST_TOLD);
+        assertThat(resolver.rivals(at(0))).hasSize(30);
     }
 }
