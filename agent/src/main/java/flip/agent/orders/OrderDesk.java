@@ -149,7 +149,7 @@ public final class OrderDesk {
         String undo = undo(change, agreed);
         List<String> lagging;
         try {
-            lagging = await(request, agreed, next, moves, !change.differences().isEmpty());
+            lagging = await(request, agreed, next, moves);
         } catch (IllegalStateException | OrderFailed e) {
             lagging = List.of("what follows is not known: " + e.getMessage());
         }
@@ -182,11 +182,7 @@ public final class OrderDesk {
 
     /** Waits until the servers have acted on the agreement. Returns what is still missing. */
     private List<String> await(
-            OrderRequest request,
-            Agreed before,
-            Catalog next,
-            List<Move> moves,
-            boolean configures) {
+            OrderRequest request, Agreed before, Catalog next, List<Move> moves) {
         if (!next.revision().keyIds().equals(before.catalog().revision().keyIds())) {
             return keys.awaitSpread(request, new Agreed(before.view(), next, true));
         }
@@ -200,9 +196,7 @@ public final class OrderDesk {
             }
             Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
         }
-        // These orders take something away, so no arrival shows that a server has heard of them.
-        boolean restricts = List.of("ban", "drain", "pause").contains(request.text("command"));
-        return configures || restricts ? awaitServers(deadline) : List.of();
+        return awaitServers(deadline);
     }
 
     /** Waits until no server that is up acts on the former configuration. */
