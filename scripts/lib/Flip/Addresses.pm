@@ -29,12 +29,19 @@ sub present {
     my ($self, @places) = @_;
     my %wanted = map { $_->{bytes} => 1 } @places;
     my %present;
-    for my $each ($self->{kernel}->list(LIST, pack 'C C C C L', 0, 0, 0, 0, 0)) {
+    for my $each ($self->{kernel}->list(LIST, pack('C C C C L', 0, 0, 0, 0, 0), \&essence)) {
         next if @places && !has_any_of($each->[1], \%wanted);
         my $place = place_in($each->[1]) // next;
         push @{$present{$place->key}}, $place;
     }
     return \%present;
+}
+
+# The prefix, the interface and the address in a message of the kernel. Nothing for an autoconfigured address: each router
+# advertisement changes that, and the kernel then calls the whole list interrupted.
+sub essence {
+    my ($family, $prefix, $flags, $rest) = unpack 'C a C x a24', $_[0];
+    return $family == AF_INET6 && !($flags & Flip::Netlink::PERMANENT) ? '' : $prefix . $rest;
 }
 
 # Whether a message of the kernel may be about one of these addresses. They are in its first two attributes. To read all

@@ -257,7 +257,11 @@ sub sockets { return $_[0]{addresses}->sockets }
 sub lost {
     my ($self) = @_;
     return if $self->is_empty;
-    my $present = $self->{addresses}->present;
+    my $present = eval { $self->{addresses}->present };
+    if (!$present) { # Without a list nothing counts as lost. The next look tries again.
+        warn "ip_driver: $@";
+        return;
+    }
     my @lost;
     for my $place ($self->everything) {
         my $there = exists $present->{$place->key};

@@ -10,8 +10,9 @@ use constant {
     ROUTE => 0, SOCK_DIAG => 4, NETFILTER => 12,
     REQUEST => 0x1, ACK => 0x4, INTERRUPTED => 0x10, DUMP => 0x300, REPLACE => 0x100, CREATE => 0x400,
     ERROR => 2, DONE => 3,
-    SOL_SOCKET => 1, SO_RCVTIMEO => 20, SO_SNDBUFFORCE => 32, SO_RCVBUFFORCE => 33,
+    SOL_SOCKET => 1, SO_RCVTIMEO => 20, SO_ATTACH_FILTER => 26, SO_SNDBUFFORCE => 32, SO_RCVBUFFORCE => 33,
     SOL_NETLINK => 270, NETLINK_CAP_ACK => 10, NETLINK_GET_STRICT_CHK => 12,
+    NEW_ADDRESS => 20, DELETE_ADDRESS => 21, AF_INET6 => 10, PERMANENT => 0x80,
     PATIENCE_SECONDS => 2, # The kernel answers at once, unless an answer is lost.
     QUEUE_BYTES => 1 << 22,
     LONGEST_DATAGRAM => 1 << 18,
@@ -25,11 +26,26 @@ sub new {
     socket(my $socket, AF_NETLINK, SOCK_RAW, $family) or die "cannot speak to the kernel: socket: $!\n";
     # For reports that the kernel sends by itself.
     !$groups || bind($socket, pack 'S S L L', AF_NETLINK, 0, 0, $groups) or die "cannot listen to the kernel: $!\n";
+    ignore_autoconfigured($socket) if $family == ROUTE && $groups;
     # Without the privilege this fails, and the default sizes are enough.
     setsockopt $socket, SOL_SOCKET, $_, pack('i', QUEUE_BYTES) for SO_SNDBUFFORCE, SO_RCVBUFFORCE;
     setsockopt $socket, SOL_NETLINK, $_, pack('i', 1) for NETLINK_CAP_ACK, NETLINK_GET_STRICT_CHK;
     setsockopt($socket, SOL_SOCKET, SO_RCVTIMEO, pack('l! l!', PATIENCE_SECONDS, 0)) or die "cannot speak to the kernel: $!\n";
     return bless {socket => $socket, sequence => 0}, $class;
+}
+
+# Has the kernel drop its reports of IPv6 addresses with a limited lifetime. None of them is flip's, and any host on the link
+# can cause thousands a second, by router advertisements.
+sub ignore_autoconfigured {
+    my ($socket) = @_;
+    my ($new, $delete) = map { unpack 'n', pack 'S', $_ } NEW_ADDRESS, DELETE_ADDRESS;
+    my $program = join '', map { pack 'S C C L', @$_ } (
+        [0x28, 0, 0, 4], [0x15, 1, 0, $new], [0x15, 0, 4, $delete], # If it is about no address, keep it.
+        [0x30, 0, 0, 16], [0x15, 0, 2, AF_INET6],                   # If it is about IPv4, too.
+        [0x30, 0, 0, 18], [0x45, 0, 1, PERMANENT],
+        [0x06, 0, 0, LONGEST_DATAGRAM], [0x06, 0, 0, 0],
+    );
+    setsockopt($socket, SOL_SOCKET, SO_ATTACH_FILTER, pack 'S x![P] P', length($program) / 8, $program) or die "cannot listen to the kernel: $!\n";
 }
 
 # Encodes one attribute from its number and its bytes.
@@ -89,12 +105,17 @@ sub exchanged {
 }
 
 # A list from the kernel: [type, body] each. If something changed while it was read, it may lack an entry, so it is read
-# again.
+# again. A function may give the part of a body that matters. Then two lists in a row that agree in those parts count, too.
 sub list {
-    my ($self, $type, $body) = @_;
+    my ($self, $type, $body, $essence) = @_;
+    my $former;
     for (1 .. MOST_LISTS) {
         my @found;
         return @found if $self->listed($type, $body, sub { push @found, @_; 1 });
+        next unless $essence;
+        my $this = join '', map { $essence->($_->[1]) } @found;
+        return @found if defined $former && $former eq $this;
+        $former = $this;
     }
     die "the kernel's list has changed each time while it was read\n";
 }
