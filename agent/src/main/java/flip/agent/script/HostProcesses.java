@@ -34,8 +34,7 @@ final class HostProcesses {
     static final String VARIABLE = "FLIP_RUN";
 
     private static final Path ALL = Path.of("/proc");
-    private static final Pattern MARK =
-            Pattern.compile("(?:^|\0)" + VARIABLE + "=([^\0]{0,100})\0");
+    private static final Pattern MARK = Pattern.compile(VARIABLE + "=([^\0]{0,100})\0");
 
     /**
      * More than the environment of any run. Each user can give a process one of gigabytes. So this
@@ -125,7 +124,7 @@ final class HostProcesses {
             List<Path> foreign = new ArrayList<>();
             // The newest first, as far as their numbers tell.
             for (Path each : Lists.reverse(numbered(all))) {
-                if (owner(each).equals(own)) {
+                if (owner(each).equals(own) && isStartedByItsOwner(each)) {
                     note(each, ownEnvironment(each), marked);
                 } else {
                     foreign.add(each);
@@ -135,6 +134,11 @@ final class HostProcesses {
                 readForeign(foreign, marked);
             }
             return Map.copyOf(marked);
+        }
+
+        /** A setuid program runs as root, but any user chooses its environment. */
+        private boolean isStartedByItsOwner(Path process) {
+            return text(process.resolve("status")).contains("\nUid:\t" + own.orElse("") + "\t");
         }
 
         private void readForeign(List<Path> foreign, Map<String, List<ProcessHandle>> marked) {
@@ -193,8 +197,10 @@ final class HostProcesses {
         /** Notes the mark of a process, if it has one. */
         private static void note(
                 Path process, String environment, Map<String, List<ProcessHandle>> marked) {
+            // A search by the pattern would take much longer.
+            int at = ("\0" + environment).indexOf("\0" + VARIABLE + "=");
             Matcher mark = MARK.matcher(environment);
-            if (environment.contains(VARIABLE) && mark.find()) {
+            if (at >= 0 && mark.region(at, environment.length()).lookingAt()) {
                 handle(process)
                         .ifPresent(
                                 marked.computeIfAbsent(

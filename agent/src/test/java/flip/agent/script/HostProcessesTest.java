@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HostProcessesTest {
     private static final ProcessHandle SELF = ProcessHandle.current();
@@ -104,11 +106,12 @@ class HostProcessesTest {
         }
     }
 
-    @Test
-    void hugeEnvironmentsOfAnotherUserAreNotAllRead() throws IOException {
+    /** The second is as a setuid program that the user has started. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--reuid=4242", "--ruid=4242"})
+    void hugeEnvironmentsOfAnotherUserAreNotAllRead(String user) throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root changes its user");
-        ProcessBuilder huge =
-                new ProcessBuilder("setpriv", "--reuid=4242", "sh", "-c", "echo; read x");
+        ProcessBuilder huge = new ProcessBuilder("setpriv", user, "sh", "-p", "-c", "echo; read x");
         huge.environment().putAll(Map.of(HostProcesses.VARIABLE, "huge", "X", "x".repeat(100_000)));
         List<Process> all = new ArrayList<>();
         try {
