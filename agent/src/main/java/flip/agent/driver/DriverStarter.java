@@ -101,9 +101,9 @@ final class DriverStarter {
         return other;
     }
 
-    /** Returns a file name that no other program has. */
+    /** Returns a file name that no other program has, and that no command takes for an option. */
     static String fileName(String name) {
-        String spelled = DriverMessage.encoded(name).replace("/", "%2F");
+        String spelled = DriverMessage.encoded(name).replace("/", "%2F").replaceFirst("^-", "%2D");
         if (spelled.length() > LONGEST_FILE_NAME) {
             spelled =
                     spelled.substring(0, LONGEST_FILE_NAME)

@@ -14,5 +14,6 @@ class DriverStarterTest {
                 .hasSizeLessThan(256)
                 .isNotEqualTo(DriverStarter.fileName(name + "2"));
         assertThat(DriverStarter.fileName("my/ip")).isEqualTo("my%2Fip.lock");
+        assertThat(DriverStarter.fileName("--to-command=id")).isEqualTo("%2D-to-command=id.lock");
     }
 }
