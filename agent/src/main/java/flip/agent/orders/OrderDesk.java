@@ -196,7 +196,9 @@ public final class OrderDesk {
             }
             Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
         }
-        return awaitServers(deadline);
+        // In a pause, servers keep data that the plan gives to others, so they do not settle.
+        boolean inPause = before.catalog().revision().isPaused() && next.revision().isPaused();
+        return inPause ? List.of() : awaitServers(deadline);
     }
 
     /** Waits until no server that is up acts on the former configuration. */
