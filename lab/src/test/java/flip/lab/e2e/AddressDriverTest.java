@@ -12,10 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,18 +27,8 @@ class AddressDriverTest {
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    @TempDir private Path folder;
-    private DriverScene scene;
-
-    @BeforeEach
-    void build() {
-        scene = new DriverScene(folder);
-    }
-
-    @AfterEach
-    void remove() {
-        scene.close();
-    }
+    @AutoClose private final DriverScene scene = new DriverScene();
+    private final Path folder = scene.folder();
 
     @Test
     void aliveTwiceIsOnceAndDownTwiceIsNone() {

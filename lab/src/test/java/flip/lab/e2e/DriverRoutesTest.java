@@ -4,28 +4,14 @@ import static flip.lab.e2e.DriverScene.ON_ETH0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Routes of a host while ip_driver holds addresses on it. */
 @NeedsNamespaces
 class DriverRoutesTest {
-    @TempDir private Path folder;
-    private DriverScene scene;
-
-    @BeforeEach
-    void build() {
-        scene = new DriverScene(folder);
-    }
-
-    @AfterEach
-    void remove() {
-        scene.close();
-    }
+    @AutoClose private final DriverScene scene = new DriverScene();
 
     /** Otherwise they break when the address moves. */
     @Test

@@ -2,6 +2,7 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,13 +22,17 @@ final class DriverScene implements AutoCloseable {
     /** Ticks of the kernel's clock, and a client that reads the time before it asks. */
     static final Duration TOLERANCE = Duration.ofMillis(8);
 
-    private final Path folder;
+    private final Path folder = newFolder();
     private final Laboratory lab =
             Laboratory.open(List.of("one"), List.of(ADDRESS), Duration.ofMillis(5));
     private final List<SpokenDriver> drivers = new ArrayList<>();
 
-    DriverScene(Path folder) {
-        this.folder = folder;
+    private static Path newFolder() {
+        try {
+            return Files.createTempDirectory("flip-driver");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     Laboratory lab() {
@@ -132,8 +137,9 @@ final class DriverScene implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         drivers.forEach(SpokenDriver::close);
         lab.close();
+        MoreFiles.deleteRecursively(folder);
     }
 }

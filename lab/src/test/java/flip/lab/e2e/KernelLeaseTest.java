@@ -11,10 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,18 +23,8 @@ class KernelLeaseTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
 
-    @TempDir private Path folder;
-    private DriverScene scene;
-
-    @BeforeEach
-    void build() {
-        scene = new DriverScene(folder);
-    }
-
-    @AfterEach
-    void remove() {
-        scene.close();
-    }
+    @AutoClose private final DriverScene scene = new DriverScene();
+    private final Path folder = scene.folder();
 
     @Test
     void aKernelLeaseIsRenewedWithoutAGapAndLeavesNothingBehind() {

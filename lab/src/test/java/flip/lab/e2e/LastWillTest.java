@@ -5,13 +5,10 @@ import static flip.lab.e2e.DriverScene.ON_ETH0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Cases in which ip_driver sends the last will, and cases in which it does not. */
 @NeedsNamespaces
@@ -26,21 +23,10 @@ class LastWillTest {
 
     private static final String SECOND = "7365636F6E64";
 
-    @TempDir private Path folder;
-    private DriverScene scene;
-    private Sniffer sniffer;
+    @AutoClose private final DriverScene scene = new DriverScene();
 
-    @BeforeEach
-    void build() {
-        scene = new DriverScene(folder);
-        sniffer = Sniffer.on(scene.lab().hosts(), scene.lab().hosts().client());
-    }
-
-    @AfterEach
-    void remove() {
-        sniffer.close();
-        scene.close();
-    }
+    @AutoClose
+    private final Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.lab().hosts().client());
 
     @Test
     void theLastWillIsSentAFewTimesWhenAllIsReleased() {

@@ -11,10 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A router has a system for each of many interfaces. A run of nft takes 20 ms, and so does the
@@ -25,18 +23,8 @@ class ManyInterfacesTest {
     private static final int MANY = 12;
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    @TempDir private Path folder;
-    private DriverScene scene;
-
-    @BeforeEach
-    void build() {
-        scene = new DriverScene(folder);
-    }
-
-    @AfterEach
-    void remove() {
-        scene.close();
-    }
+    @AutoClose private final DriverScene scene = new DriverScene();
+    private final Path folder = scene.folder();
 
     /** Makes an interface, and returns the config of a guarded address on it. */
     private String another(int number) {

@@ -2,12 +2,9 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Any host on the link can renew the autoconfigured addresses of a server, thousands of times a
@@ -18,18 +15,7 @@ class RouterAdvertisementTest {
     private static final String RENEW =
             "sub renew { system qw(ip address replace fd66::1/64 dev eth0 nodad valid_lft 600 preferred_lft 600) }";
 
-    @TempDir private Path folder;
-    private DriverScene scene;
-
-    @BeforeEach
-    void build() {
-        scene = new DriverScene(folder);
-    }
-
-    @AfterEach
-    void remove() {
-        scene.close();
-    }
+    @AutoClose private final DriverScene scene = new DriverScene();
 
     private List<String> said(String... perl) {
         return scene.host()
