@@ -13,7 +13,7 @@ use constant {
     LOOK_PERIOD_UNTOLD => 2000,  # The same, if the kernel does not report changes.
     SOON => 50,                  # Milliseconds from a report to the look. More reports may follow.
     SILENCE => 40,               # Milliseconds of silence of the agent before the last will is sent with the input still open.
-    RETRY_PERIOD => 1000,        # Milliseconds between two tries to release, while the agent lives.
+    RETRY_PERIOD => 1000,        # Milliseconds between two tries to release or to look, while the agent lives.
     LAST_TRIES => 3,             # Tries to release when the agent is gone.
     LAST_PAUSE => 0.1,           # Seconds between these.
     LONGEST_LEASE => 86_400_000, # A day, in milliseconds. A longer lease must be a mistake.
@@ -244,8 +244,10 @@ sub look_at_clock {
     }
     $self->{look_at} = $now + SOON if $news && $holdings->changed && $self->{look_at} > $now + SOON;
     if ($self->{look_at} <= $now) {
-        $self->{lines}->say('lost', map { Flip::Lines::encoded($_) } @$_{qw(system datum)}) for $holdings->lost;
+        my $lost = $holdings->lost;
+        $self->{lines}->say('lost', map { Flip::Lines::encoded($_) } @$_{qw(system datum)}) for @{$lost // []};
         $self->look_later($now);
+        $self->{look_at} = $now + RETRY_PERIOD unless $lost;
     }
     $holdings->{announcements}->due($now);
     return 0;

@@ -253,12 +253,13 @@ sub changed {
 
 sub sockets { return $_[0]{addresses}->sockets }
 
-# The addresses that are held but gone, because somebody removed them. Returns each only once.
+# The addresses that are held but gone, because somebody removed them. Returns a list that has each only once, or nothing if
+# the kernel gives no list.
 sub lost {
     my ($self) = @_;
-    return if $self->is_empty;
+    return [] if $self->is_empty;
     my $present = eval { $self->{addresses}->present };
-    if (!$present) { # Without a list nothing counts as lost. The next look tries again.
+    if (!$present) {
         warn "ip_driver: $@";
         return;
     }
@@ -274,7 +275,7 @@ sub lost {
         $place->{lost} = !$there;
     }
     $self->mend;
-    return @lost;
+    return \@lost;
 }
 
 # The held addresses that a restart of the host's network may leave wrong: those with a subnet or with routes.

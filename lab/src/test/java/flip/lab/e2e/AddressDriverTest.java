@@ -242,6 +242,25 @@ class AddressDriverTest {
         scene.awaitAnswer();
     }
 
+    @Test
+    void aLookThatFailsIsRepeatedSoon() {
+        SpokenDriver driver =
+                scene.start(
+                        scene.changed(
+                                "my ($present, $looks) = (\\&Flip::Addresses::present, 0);",
+                                "*Flip::Addresses::present = sub {",
+                                "    die \"no list\\n\" if ++$looks == 2;", // The first is of the
+                                                                            // alive.
+                                "    return $present->(@_);",
+                                "};"));
+        assertThat(driver.next()).startsWith("hello 1 ");
+        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+
+        scene.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
+
+        assertThat(driver.next()).isEqualTo("lost ip 192.168.0.1");
+    }
+
     /** A look waits for whoever changes an interface, and the agent for us. */
     @Test
     void heldAddressesAreCheckedOnlyWhenTheKernelReportsAChange() {
