@@ -109,6 +109,8 @@ sub announce {
     return unless $self->{allowed}->($place);
     my $name = $place->{interface};
     eval {
+        my $former = $self->{announcers}{$name};
+        delete $self->{announcers}{$name} if $former && $former->{index} != $place->{index}; # The interface was made anew.
         $self->{announcers}{$name} = Flip::Announcer->new($name) unless exists $self->{announcers}{$name};
         if (my $announcer = $self->{announcers}{$name}) {
             $announcer->announce($place->{bytes});

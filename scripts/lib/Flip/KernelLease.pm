@@ -202,15 +202,14 @@ sub into {
 sub release {
     my ($self, @places) = @_;
     my @gone = grep { defined delete $self->{guarded}{$_->{family}}{element($_)} } @places;
-    return unless $self->{made};
     if (grep { %{$self->{guarded}{$_}} } 4, 6) {
-        return unless @gone;
+        return unless @gone && $self->{made};
         my @requests = map {
             my $family = $_;
             Flip::Nftables::remove(NETDEV, $self->{table}, "guarded$family", map { element($_) } grep { $_->{family} == $family } @gone);
         } 4, 6;
         $self->{made} = 0 == $self->{filter}->transact(@requests);
-    } else {
+    } elsif (@gone || $self->{made}) {
         $self->{filter}->transact(Flip::Nftables::delete_table(NETDEV, $self->{table}));
         @$self{qw(made hooked)} = (0, {});
     }

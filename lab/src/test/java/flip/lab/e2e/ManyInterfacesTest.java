@@ -113,6 +113,40 @@ class ManyInterfacesTest {
     }
 
     @Test
+    void theFirstAnnouncementIsSentOnAnInterfaceThatIsMadeAnew() {
+        Path log = folder.resolve("errors.log");
+        SpokenDriver driver = scene.start(scene.changed("open STDERR, '>', '%s';".formatted(log)));
+        assertThat(driver.next()).startsWith("hello 1 ");
+        long unused = driver.renew("other", LONG);
+        String request = " other 192.168.1.1 " + another(1);
+        assertThat(driver.ask("alive" + request)).isEqualTo("ok");
+        assertThat(driver.ask("down" + request)).isEqualTo("ok");
+
+        scene.host().namespace().ip("link", "delete", "v1");
+        assertThat(driver.ask("alive other 192.168.1.1 " + another(1))).isEqualTo("ok");
+        driver.hangUp();
+
+        assertThat(driver.exitCode()).isZero();
+        assertThat(log).isEmptyFile();
+    }
+
+    @Test
+    void aTableThatSomebodyHasChangedGoesWithTheLastAddress() {
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("ip", LONG);
+        List<String> requests =
+                List.of(" ip %s %s".formatted(ADDRESS, GUARDED), " ip 192.168.1.1 " + another(1));
+        requests.forEach(request -> assertThat(driver.ask("alive" + request)).isEqualTo("ok"));
+        String table = scene.rules().replaceAll("(?s).*table netdev (\\S+).*", "$1");
+
+        scene.host().namespace().run("nft", "flush", "set", "netdev", table, "guarded4");
+        requests.forEach(request -> assertThat(driver.ask("down" + request)).isEqualTo("ok"));
+
+        assertThat(driver.ask("clock")).startsWith("ok ");
+        assertThat(scene.rules()).doesNotContain(table);
+    }
+
+    @Test
     void anInterfaceThatIsMadeAnewIsGuardedAgain() {
         SpokenDriver driver = scene.driver();
         long unused = driver.renew("ip", LONG);
