@@ -4,10 +4,11 @@ use strict;
 use warnings;
 use Errno qw(EAGAIN EINTR ENETDOWN);
 use Flip::Announcer;
+use Flip::Netlink;
 use Flip::Rivals;
 
 use constant {
-    AF_PACKET => 17, SOCK_DGRAM => 2, SOL_SOCKET => 1, SO_ATTACH_FILTER => 26, MSG_DONTWAIT => 0x40,
+    AF_PACKET => 17, SOCK_DGRAM => 2, MSG_DONTWAIT => 0x40,
     ETH_ARP => 0x0806, ETH_IPV6 => 0x86dd,
     TO_ANOTHER => 3, FROM_US => 4, # Types of packets. One for a VLAN that this host lacks counts as TO_ANOTHER, too.
     LONGEST => 2048,
@@ -51,9 +52,8 @@ sub filter {
         [0x30, 0, 0, 6], [0x15, 0, 4, 58], # If the next header is not ICMPv6, go to the end.
         [0x30, 0, 0, 40], [0x15, 1, 0, 135], [0x15, 0, 1, 136], # Neighbour solicitation or advertisement.
     );
-    my $program = join '', map { pack 'S C C L', @$_ } $kind == ETH_ARP ? @arp : @ipv6, [0x06, 0, 0, LONGEST], [0x06, 0, 0, 0];
-    my $filter = pack 'S x![P] P', length($program) / 8, $program;
-    setsockopt($socket, SOL_SOCKET, SO_ATTACH_FILTER, $filter) or die "packet filter: $!\n";
+    Flip::Netlink::attach_filter($socket, $kind == ETH_ARP ? @arp : @ipv6, [0x06, 0, 0, LONGEST], [0x06, 0, 0, 0])
+        or die "packet filter: $!\n";
 }
 
 sub sockets { return values %{$_[0]{sockets}} }

@@ -39,13 +39,20 @@ sub new {
 sub ignore_autoconfigured {
     my ($socket) = @_;
     my ($new, $delete) = map { unpack 'n', pack 'S', $_ } NEW_ADDRESS, DELETE_ADDRESS;
-    my $program = join '', map { pack 'S C C L', @$_ } (
+    attach_filter(
+        $socket,
         [0x28, 0, 0, 4], [0x15, 1, 0, $new], [0x15, 0, 4, $delete], # If it is about no address, keep it.
         [0x30, 0, 0, 16], [0x15, 0, 2, AF_INET6],                   # If it is about IPv4, too.
         [0x30, 0, 0, 18], [0x45, 0, 1, PERMANENT],
         [0x06, 0, 0, LONGEST_DATAGRAM], [0x06, 0, 0, 0],
-    );
-    setsockopt($socket, SOL_SOCKET, SO_ATTACH_FILTER, pack 'S x![P] P', length($program) / 8, $program) or die "cannot listen to the kernel: $!\n";
+    ) or die "cannot listen to the kernel: $!\n";
+}
+
+# Has the kernel filter what any socket receives. Takes instructions of classic BPF, and returns whether that worked.
+sub attach_filter {
+    my ($socket, @instructions) = @_;
+    my $program = join '', map { pack 'S C C L', @$_ } @instructions;
+    return setsockopt $socket, SOL_SOCKET, SO_ATTACH_FILTER, pack 'S x![P] P', scalar @instructions, $program;
 }
 
 # Encodes one attribute from its number and its bytes.
