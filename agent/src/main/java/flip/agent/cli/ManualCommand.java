@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,9 +32,7 @@ final class ManualCommand implements Callable<Integer> {
         Path completions = folder.resolve("bash-completion/completions");
         try {
             Files.createDirectories(completions);
-            Files.writeString(
-                    completions.resolve(flip.getCommandName()),
-                    AutoComplete.bash(flip.getCommandName(), flip));
+            Files.writeString(completions.resolve(flip.getCommandName()), BashCompletion.of(flip));
             writePages(flip, Files.createDirectories(folder.resolve("man/man1")));
         } catch (IOException e) {
             throw new CommandFailed(ExitCode.FAILED, "the manual cannot be written: " + e);

@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,17 +46,48 @@ class ManualCommandTest {
 
     @Test
     void aShellCompletesCommandsAndOptions() throws Exception {
-        Path script = written().resolve("bash-completion/completions/flip");
-        String ask =
-                "compopt() { :; }; . '%s'; COMP_WORDS=(flip %s); COMP_CWORD=%d; _complete_flip; echo \"${COMPREPLY[@]}\"";
-
-        assertThat(bash(ask.formatted(script, "sta", 1))).isEqualTo("status");
-        assertThat(bash(ask.formatted(script, "status --wa", 2))).isEqualTo("--watch");
+        assertThat(completed("sta")).isEqualTo("status");
+        assertThat(completed("help", "sta")).isEqualTo("status");
+        assertThat(completed("status", "--wa")).isEqualTo("--watch");
+        assertThat(completed("debug", "re")).isEqualTo("replay");
+        assertThat(completed("key", "add", "--so")).isEqualTo("--socket");
+        assertThat(completed("man")).isEmpty();
     }
 
-    private static String bash(String line) throws Exception {
+    /** Other users choose the names of files, and root presses the key. */
+    @Test
+    void noWordAndNoFileNameIsRunAsACommand() throws Exception {
+        List<String> hostile = List.of("new$(touch ran)", "new`touch ran`", "new[$(touch ran)]");
+        for (String name : hostile) {
+            Files.createFile(folder.resolve(name));
+        }
+
+        for (String command : List.of("apply", "validate", "status")) {
+            assertThat(completed(command, "new")).isEmpty();
+            for (String word : hostile) {
+                assertThat(completed(command, word, word)).isEmpty();
+                assertThat(completed(word, "--none")).isEmpty();
+            }
+        }
+
+        assertThat(folder.resolve("ran")).doesNotExist();
+    }
+
+    /** What bash offers for the last of these words. */
+    private String completed(String... words) throws Exception {
+        Path script = folder.resolve("bash-completion/completions/flip");
+        if (!Files.exists(script)) {
+            written();
+        }
+        String ask =
+                ". \"$0\"; COMP_WORDS=(flip \"$@\"); COMP_CWORD=$#; _complete_flip; echo \"${COMPREPLY[@]}\"";
+        List<String> line = new ArrayList<>(List.of("bash", "-c", ask, script.toString()));
+        line.addAll(List.of(words));
         Process bash =
-                new ProcessBuilder(List.of("bash", "-c", line)).redirectErrorStream(true).start();
+                new ProcessBuilder(line)
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .start();
         String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(bash.waitFor()).as(said).isZero();
         return said.strip();
