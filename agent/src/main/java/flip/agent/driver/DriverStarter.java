@@ -4,6 +4,7 @@ import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;
 import flip.agent.script.StartFailure;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -48,26 +49,31 @@ final class DriverStarter {
      * @throws IOException whose message is a sentence
      */
     DriverProcess startDriver() throws IOException {
+        Path file = program(); // First, so that a name without a program leaves no file.
         Path lock;
         try {
             lock = lock();
         } catch (IOException e) {
             throw new IOException("there is no place for its lock: " + e.getMessage(), e);
         }
-        return start(lock.resolveSibling(".").normalize(), Optional.of(lock));
+        return start(file, lock.resolveSibling(".").normalize(), Optional.of(lock));
     }
 
     /** Starts a program that locks nothing. Throws as above. */
     DriverProcess startUnlocked() throws IOException {
-        return start(dataDir, Optional.empty());
+        return start(program(), dataDir, Optional.empty());
     }
 
-    private DriverProcess start(Path folder, Optional<Path> lock) throws IOException {
+    private Path program() throws IOException {
         Found found = folders.find(name);
         if (found instanceof Found.Nothing nothing) {
             throw new IOException(nothing.reason());
         }
-        Path file = ((Found.Script) found).file();
+        return ((Found.Script) found).file();
+    }
+
+    private static DriverProcess start(Path file, Path folder, Optional<Path> lock)
+            throws IOException {
         try {
             return DriverProcess.start(file, lock, folder);
         } catch (IOException e) {
@@ -101,9 +107,13 @@ final class DriverStarter {
         return other;
     }
 
-    /** Returns a file name that no other program has, and that no command takes for an option. */
+    /** Returns a file name that no other program has. It is no option, and no syntax of a shell. */
     static String fileName(String name) {
-        String spelled = DriverMessage.encoded(name).replace("/", "%2F").replaceFirst("^-", "%2D");
+        String spelled =
+                URLEncoder.encode(name, StandardCharsets.UTF_8)
+                        .replace("+", "%20")
+                        .replace("*", "%2A")
+                        .replaceFirst("^-", "%2D");
         if (spelled.length() > LONGEST_FILE_NAME) {
             spelled =
                     spelled.substring(0, LONGEST_FILE_NAME)
