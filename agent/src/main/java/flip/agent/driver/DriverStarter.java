@@ -56,12 +56,12 @@ final class DriverStarter {
         } catch (IOException e) {
             throw new IOException("there is no place for its lock: " + e.getMessage(), e);
         }
-        return start(file, lock.resolveSibling(".").normalize(), Optional.of(lock));
+        return start(file, Optional.of(lock));
     }
 
     /** Starts a program that locks nothing. Throws as above. */
     DriverProcess startUnlocked() throws IOException {
-        return start(program(), dataDir, Optional.empty());
+        return start(program(), Optional.empty());
     }
 
     private Path program() throws IOException {
@@ -72,8 +72,9 @@ final class DriverStarter {
         return ((Found.Script) found).file();
     }
 
-    private static DriverProcess start(Path file, Path folder, Optional<Path> lock)
-            throws IOException {
+    private DriverProcess start(Path file, Optional<Path> lock) throws IOException {
+        // Never the folder of a temporary lock: jobs inherit it, and may load code from there.
+        Path folder = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
         try {
             return DriverProcess.start(file, lock, folder);
         } catch (IOException e) {

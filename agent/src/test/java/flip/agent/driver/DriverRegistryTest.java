@@ -190,6 +190,17 @@ class DriverRegistryTest {
         Files.delete(Path.of(fake.locks().get(0)));
     }
 
+    /** Jobs inherit the folder, and some load code from there. Anybody may write to /tmp. */
+    @Test
+    void aDriverWithATemporaryLockDoesNotRunBesideIt() throws IOException {
+        Files.createDirectory(folder.resolve("data/fake.lock"));
+
+        fake.alive("ip", "1");
+
+        assertThat(folder.resolve("folder")).hasContent(folder.toRealPath() + "/data");
+        Files.delete(Path.of(fake.locks().get(0)));
+    }
+
     @Test
     void aDatumIsLostWhenItIsRemovedOrItsLeaseEnds() {
         fake.lease("job", LONG);

@@ -34,6 +34,7 @@ public final class FakeDriver implements AutoCloseable {
             here=${0%/*}
             echo "$1" >>"$here/locks"
             echo $$ >>"$here/pids"
+            pwd -P >"$here/folder"
             [ ! -e "$here/mute" ] || read -r line
             [ ! -e "$here/broken" ] || exit 3
             [ ! -e "$here/waits" ] || for i in $(seq 40); do echo waiting 4711; sleep 0.1; done
