@@ -104,7 +104,8 @@ final class LogStyle extends Handler {
         // Names may come from other servers, and must not forge a line.
         String line = start + OutputLines.printable(String.valueOf(entry.getMessage())) + "\n";
         if (entry.getThrown() != null) {
-            line += OutputLines.printableJson(Throwables.getStackTraceAsString(entry.getThrown()));
+            String trace = Throwables.getStackTraceAsString(entry.getThrown());
+            line += OutputLines.printableJson(trace).replaceAll("\n(?=[^\t])", "\n\t");
         }
         byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
         System.out.write(bytes, 0, bytes.length);

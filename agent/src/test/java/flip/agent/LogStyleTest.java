@@ -57,6 +57,15 @@ class LogStyleTest {
     }
 
     @Test
+    void noExceptionForgesALine() {
+        LogRecord failed = new LogRecord(Level.SEVERE, "failed");
+        failed.setThrown(new IllegalStateException("a\n<3>b"));
+        new LogStyle(true).publish(failed);
+
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("a\n\t<3>b\n\tat ");
+    }
+
+    @Test
     void noTextForgesALine() {
         new LogStyle(true).publish(new LogRecord(Level.INFO, "a\n<3>b\033"));
 
