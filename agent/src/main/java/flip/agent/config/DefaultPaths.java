@@ -91,6 +91,8 @@ public final class DefaultPaths {
                                 folder.resolveSibling("scripts"),
                                 Path.of("/etc/flip/scripts"),
                                 shippedScripts())
+                        // Beside /etc/flip. Its scripts are the host's, and not meant for flip.
+                        .filter(each -> !each.equals(Path.of("/etc/scripts")))
                         .distinct()
                         .collect(ImmutableList.toImmutableList()),
                 owners.build());

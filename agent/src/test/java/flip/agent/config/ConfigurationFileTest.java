@@ -212,10 +212,9 @@ class ConfigurationFileTest {
         Settings settings = Fixtures.accepted(Fixtures.documented(), new LocalIdSource.Anyone());
 
         assertThat(settings.scriptsDirs().folders())
-                .containsExactly(
-                        Path.of("/etc/flip/scripts"),
-                        Path.of("/etc/scripts"),
-                        Path.of("/usr/share/flip/scripts"));
+                .containsExactly(Path.of("/etc/flip/scripts"), Path.of("/usr/share/flip/scripts"));
+        assertThat(DefaultPaths.scriptsDirs(Path.of("/opt/flip/etc/flip.json")).folders())
+                .startsWith(Path.of("/opt/flip/etc/scripts"), Path.of("/opt/flip/scripts"));
     }
 
     @Test
