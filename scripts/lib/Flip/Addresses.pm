@@ -62,6 +62,7 @@ sub place_in {
     $flags = unpack 'L', $attributes->{+IFA_FLAGS} if defined $attributes->{+IFA_FLAGS};
     my $place = Flip::Place->found($family == AF_INET ? 4 : 6, $bytes, $prefix, $index);
     $place->{unusable} = 1 if $flags & (DADFAILED | TENTATIVE);
+    $place->{duplicate} = 1 if $flags & DADFAILED;
     $place->{ours} = 1 if $flags & DEPRECATED;
     return $place;
 }
@@ -86,7 +87,7 @@ sub changed {
         my $place = $type == NEW || $type == DELETE ? place_in($body) : undef;
         my $ours = $place && $held->($place->key);
         if ($ours) {
-            $changed = 1 if $type == DELETE || $ours->{lost};
+            $changed = 1 if $type == DELETE || $place->{duplicate} || $ours->{lost};
         } elsif ($type == NEW_LINK || ($place && !$place->{ours})) {
             $changed = 1 if $matters->($place ? $place->{index} : unpack 'x4 i', $body);
         }

@@ -8,6 +8,7 @@ use Flip::Clock;
 use Flip::Connections;
 use Flip::KernelLease;
 use Flip::Leaving;
+use Flip::Lines;
 use Flip::Nftables;
 use Flip::Place;
 
@@ -17,6 +18,8 @@ sub new {
     my ($class, $tag) = @_;
     my $filter = eval { Flip::Nftables->new($tag) };
     my $no_filter = $@;
+    # A shortage passes, and the next driver tries again. This one would have no kernel leases for as long as it runs.
+    Flip::Lines::failed($no_filter =~ s/\n\z//r) if $no_filter =~ /open files|allocate memory|buffer space|has changed/;
     return bless {
         addresses => Flip::Addresses->new,
         announcements => Flip::Announcements->new(Flip::Announcements::AFTER_A_TAKE),
@@ -253,8 +256,8 @@ sub changed {
 
 sub sockets { return $_[0]{addresses}->sockets }
 
-# The addresses that are held but gone, because somebody removed them. Returns a list that has each only once, or nothing if
-# the kernel gives no list.
+# The addresses that are held but gone: somebody removed them, or the kernel calls them duplicates. Returns a list that has
+# each only once, or nothing if the kernel gives no list.
 sub lost {
     my ($self) = @_;
     return [] if $self->is_empty;
@@ -265,7 +268,7 @@ sub lost {
     }
     my @lost;
     for my $place ($self->everything) {
-        my $there = exists $present->{$place->key};
+        my $there = grep { !$_->{duplicate} } @{$present->{$place->key} // []};
         if (!$there && !$place->{lost}) {
             push @lost, $place;
             $self->{announcements}->end($place);

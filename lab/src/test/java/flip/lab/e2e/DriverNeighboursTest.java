@@ -176,6 +176,25 @@ class DriverNeighboursTest {
         assertThat(scene.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
     }
 
+    @Test
+    void anAddressThatTheKernelCallsADuplicateIsLost() {
+        SpokenDriver driver = scene.driver();
+        assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
+        Netns host = scene.host().namespace();
+
+        driver.signal(Daemon.STOP);
+        client().ip("addr", "add", "fd00:90::1", "dev", Host.INTERFACE, "nodad");
+        host.ip("addr", "del", "fd00:90::1", "dev", Host.INTERFACE);
+        host.run("sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/eth0/accept_dad");
+        host.ip("addr", "add", "fd00:90::1", "dev", Host.INTERFACE);
+        await().atMost(SpokenDriver.PATIENCE).until(() -> host.ip("addr").contains("dadfailed"));
+        driver.signal(Daemon.CONTINUE);
+
+        assertThat(driver.next()).isEqualTo("lost ip fd00:90::1");
+        assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
+        assertThat(host.ip("addr")).doesNotContain("dadfailed");
+    }
+
     private Path log() {
         return folder.resolve("errors.log");
     }

@@ -26,6 +26,16 @@ class KernelLeaseTest {
     @AutoClose private final DriverScene scene = new DriverScene();
     private final Path folder = scene.folder();
 
+    /** The agent then starts another driver, which tries again. */
+    @Test
+    void aShortageAtTheStartDoesNotPassForAKernelWithoutNftables() {
+        String failing = "*Flip::Nftables::tables = sub { $! = Errno::%s(); die \"$!\\n\" };";
+
+        assertThat(scene.start(scene.changed(failing.formatted("ENOMEM"))).exitCode()).isNotZero();
+        assertThat(scene.start(scene.changed(failing.formatted("EINVAL"))).next())
+                .isEqualTo("hello 1 will kernel_lease=none");
+    }
+
     @Test
     void aKernelLeaseIsRenewedWithoutAGapAndLeavesNothingBehind() {
         SpokenDriver driver = scene.driver();
