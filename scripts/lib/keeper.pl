@@ -35,7 +35,8 @@ while ((my $ended = waitpid -1, POSIX::WNOHANG) >= 0) {
     if (sysread STDIN, my $order, 100) {
         terminate();
     } else {
-        kill KILL => -$job; # First, because the list takes time.
+        # The kernel kills the group at once, while the list takes time. The id of the group may be another's by now.
+        close $leash;
         kill KILL => descendants();
         select undef, undef, undef, PAUSE;
     }
