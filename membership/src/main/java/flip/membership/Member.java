@@ -22,6 +22,9 @@ final class Member {
     private final Probe probe = new Probe();
     private boolean suspected;
 
+    /** Highest sequence number of this server that a forgotten identity has echoed. */
+    private long forgottenEcho;
+
     /** First round trip through another server since the last direct one. */
     private Moment detourSince = Moment.FOREVER;
 
@@ -60,10 +63,11 @@ final class Member {
         MemberIdentity found = memberIdentities.get(identity);
         if (found == null) {
             // Recorded messages of many identities get no more answers than those of a few.
-            found =
+            Throttle lateAnswers =
                     memberIdentities.size() == MOST_IDENTITIES
-                            ? new MemberIdentity(identity, forgetOldest().lateAnswers())
-                            : new MemberIdentity(identity);
+                            ? forgetOldest().lateAnswers()
+                            : new Throttle();
+            found = new MemberIdentity(identity, lateAnswers, forgottenEcho);
             memberIdentities.put(identity, found);
         }
         return found;
@@ -149,6 +153,7 @@ final class Member {
                                         .thenComparing(MemberIdentity::heardAt))
                         .orElseThrow();
         memberIdentities.remove(oldest.identity());
+        forgottenEcho = Math.max(forgottenEcho, oldest.highestEchoed());
         return oldest;
     }
 }

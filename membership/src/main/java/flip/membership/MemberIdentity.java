@@ -18,6 +18,8 @@ final class MemberIdentity {
 
     private final ReplayWindow window = new ReplayWindow();
     private final Throttle lateAnswers;
+    private final long forgottenEcho;
+    private long highestEchoed;
     private long highestProven;
     private long highestHeard;
     private long echo;
@@ -36,11 +38,12 @@ final class MemberIdentity {
     private Moment heardAt = Moment.NEVER;
 
     MemberIdentity(long identity) {
-        this(identity, new Throttle());
+        this(identity, new Throttle(), 0);
     }
 
-    MemberIdentity(long identity, Throttle lateAnswers) {
+    MemberIdentity(long identity, Throttle lateAnswers, long forgottenEcho) {
         this.lateAnswers = lateAnswers;
+        this.forgottenEcho = forgottenEcho;
         incarnation = new Incarnation(identity, 0);
     }
 
@@ -55,6 +58,19 @@ final class MemberIdentity {
      */
     Throttle lateAnswers() {
         return lateAnswers;
+    }
+
+    /**
+     * Returns whether a message with that echo may have counted before this entry was made. The
+     * window that would tell went with a forgotten entry.
+     */
+    boolean mayHaveCounted(long echoed) {
+        return echoed <= forgottenEcho;
+    }
+
+    /** Highest sequence number of this server that was echoed in a message that counted. */
+    long highestEchoed() {
+        return highestEchoed;
     }
 
     /** Notes a message that is no replay. */
@@ -87,6 +103,7 @@ final class MemberIdentity {
      * @param isLastWill whether a driver sent the message for a server that is gone
      */
     void update(Header header, boolean isLastWill) {
+        highestEchoed = Math.max(highestEchoed, header.echo());
         boolean newer =
                 header.incarnation() > incarnation.number()
                         || (header.incarnation() == incarnation.number()

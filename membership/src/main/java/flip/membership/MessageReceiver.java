@@ -131,7 +131,8 @@ final class MessageReceiver {
         }
         Member member = known.get();
         MemberIdentity memberIdentity = member.identityOrNew(header.identity());
-        if (!self.sequenceNumbers().wasSent(header.echo(), member.id())) {
+        if (!self.sequenceNumbers().wasSent(header.echo(), member.id())
+                || memberIdentity.mayHaveCounted(header.echo())) {
             if (memberIdentity.isOutdated(header.sequenceNumber())) {
                 // A recorded ping must not use up the answers that a real one needs after a cut.
                 return Freshness.REFUSED;

@@ -169,12 +169,20 @@ final class LoneVoter {
 
     /** Messages of the voter to one server, in answer to a message. */
     private List<Message.Body> saying(String from, long identity, Message.Body body) {
+        return hears(message(from, identity, body));
+    }
+
+    /** Makes a message that echoes the latest one of the voter. */
+    Message message(String from, long identity, Message.Body body) {
         ServerId sender = new ServerId(from);
         long echo = membership.addHeader(now, sender, new Message.Ping()).header().sequenceNumber();
-        Header header = header(sender, identity, echo);
+        return new Message(header(sender, identity, echo), body);
+    }
+
+    List<Message.Body> hears(Message message) {
         List<Message.Body> said = new ArrayList<>();
-        for (Effect effect : perform(membership.received(now, new Message(header, body)))) {
-            if (effect instanceof Effect.Send say && say.to().equals(sender)) {
+        for (Effect effect : perform(membership.received(now, message))) {
+            if (effect instanceof Effect.Send say && say.to().equals(message.header().sender())) {
                 said.add(say.body());
             }
         }

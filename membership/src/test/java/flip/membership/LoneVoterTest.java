@@ -7,6 +7,7 @@ import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -116,5 +117,26 @@ final class LoneVoterTest {
         voter.passes(LoneVoter.L.plusMillis(1));
         voter.hearsRecorded("nx", 44);
         assertThat(voter.echoTo("nx")).as("a new disk gets its turn").isEqualTo(voter.lastNumber());
+    }
+
+    @Test
+    void aMessageCountsOnceAlthoughItsIdentityIsForgotten() {
+        LoneVoter voter = new LoneVoter(UP);
+        List<Message> recorded = new ArrayList<>();
+        for (long identity = 50; identity < 60; identity++) {
+            Message question = voter.message("nx", identity, new Message.ViewWanted());
+            assertThat(voter.hears(question)).anyMatch(Message.Chosen.class::isInstance);
+            recorded.add(question);
+            voter.passes(LoneVoter.L);
+        }
+
+        for (Message question : recorded) {
+            assertThat(voter.hears(question)).noneMatch(Message.Chosen.class::isInstance);
+            voter.passes(LoneVoter.L);
+        }
+
+        assertThat(voter.hears(voter.message("nx", 50, new Message.ViewWanted())))
+                .as("a new message of a forgotten identity")
+                .anyMatch(Message.Chosen.class::isInstance);
     }
 }
