@@ -242,6 +242,7 @@ class AddressDriverTest {
         scene.awaitAnswer();
     }
 
+    /** The first look is that of the alive, so the second one fails. */
     @Test
     void aLookThatFailsIsRepeatedSoon() {
         SpokenDriver driver =
@@ -249,8 +250,7 @@ class AddressDriverTest {
                         scene.changed(
                                 "my ($present, $looks) = (\\&Flip::Addresses::present, 0);",
                                 "*Flip::Addresses::present = sub {",
-                                "    die \"no list\\n\" if ++$looks == 2;", // The first is of the
-                                                                            // alive.
+                                "    die \"no list\\n\" if ++$looks == 2;",
                                 "    return $present->(@_);",
                                 "};"));
         assertThat(driver.next()).startsWith("hello 1 ");
