@@ -50,6 +50,8 @@ sub become_job {
     fcntl $leashed, $_->[0], $_->[1] for [F_SETOWN, -$$], [F_SETSIG, POSIX::SIGKILL], [F_SETFL, O_ASYNC], [F_SETFD, 0];
     $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP PIPE);
     POSIX::sigprocmask(POSIX::SIG_UNBLOCK, $term);
+    # The unit protects the agent from the OOM killer, but a job may grow. A container may forbid this change.
+    if (open my $rank, '>', '/proc/self/oom_score_adj') { syswrite $rank, "0\n" }
     open STDIN, '<', '/dev/null' or die "/dev/null: $!\n";
     POSIX::dup2(2, 1);
     $ENV{FLIP_JOB} = $mark;

@@ -49,4 +49,26 @@ class KeeperTest {
 
         assertThat(said).contains("same id", "ended by TERM");
     }
+
+    /** The unit protects the agent from the OOM killer. A job that grows must not share that. */
+    @Test
+    void aJobDoesNotInheritTheRankOfTheAgentForTheOomKiller() {
+        String line =
+                """
+                cd "$1" && mkfifo orders && echo 500 >/proc/self/oom_score_adj || exit
+                perl "$0" mark cat /proc/self/oom_score_adj <>orders 2>&1 >/dev/null
+                """;
+
+        String said =
+                scene.host()
+                        .namespace()
+                        .run(
+                                "sh",
+                                "-c",
+                                line,
+                                TwoHosts.script("lib") + "/keeper.pl",
+                                scene.folder().toString());
+
+        assertThat(said.strip()).isEqualTo("0");
+    }
 }
