@@ -317,14 +317,14 @@ sub put_back_routes {
     }
 }
 
-# Reports, once, each address that was on its interface and is gone. One that never was there is held in another way, by a
-# script of the user's own.
+# Reports, once, each address that was on its interface and is gone, or is a duplicate to the kernel. One that never was there is
+# held in another way, by a script of the user's own.
 sub miss {
     my ($self, $now) = @_;
     my $present = eval { $self->{addresses}->followed } // return; # Without a list nothing counts as gone.
     for my $name (sort keys %{$self->{places}}) {
         my $place = $self->{places}{$name};
-        if ($present->{$place->key}) {
+        if (grep { !$_->{duplicate} } @{$present->{$place->key} // []}) {
             $place->{seen} = 1;
             delete $place->{missed_at};
         } elsif ($place->{seen}) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -236,6 +237,24 @@ class WatchTest {
         assertThat(watch.nextWithin(Duration.ofSeconds(3))).as("it is there again").isEmpty();
         one().namespace().ip("addr", "del", held, "dev", Host.INTERFACE);
         assertThat(watch.next()).isEqualTo("gone my%20ip " + held);
+    }
+
+    @Test
+    void anAddressThatTheKernelCallsADuplicateIsGone() {
+        SpokenDriver watch = start(Map.of());
+        holds(SIX);
+        watch.say("watch ip " + SIX + " " + ON_ETH0);
+        assertThat(watch.nextWithin(A_WHILE)).as("it is there").isEmpty();
+
+        lab.host("other").namespace().ip("addr", "add", SIX, "dev", Host.INTERFACE, "nodad");
+        one().namespace().run("sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/eth0/accept_dad");
+        watch.signal(Daemon.STOP);
+        one().namespace().ip("addr", "del", SIX, "dev", Host.INTERFACE);
+        one().namespace().ip("addr", "add", SIX, "dev", Host.INTERFACE);
+        watch.signal(Daemon.CONTINUE);
+
+        assertThat(Stream.generate(watch::next).filter(it -> !it.startsWith("rival ")).findFirst())
+                .contains("gone ip " + SIX);
     }
 
     @ParameterizedTest
