@@ -2,6 +2,7 @@
 package Flip::Holdings;
 use strict;
 use warnings;
+use Errno qw(EAGAIN EMFILE ENFILE ENOBUFS ENOMEM);
 use Flip::Addresses;
 use Flip::Announcements;
 use Flip::Clock;
@@ -13,13 +14,14 @@ use Flip::Nftables;
 use Flip::Place;
 
 use constant LONGEST_RESET => 10; # Milliseconds. After that the address goes, whatever connections are left.
+use constant SHORTAGES => (EAGAIN, EMFILE, ENFILE, ENOBUFS, ENOMEM);
 
 sub new {
     my ($class, $tag) = @_;
     my $filter = eval { Flip::Nftables->new($tag) };
     my $no_filter = $@;
     # A shortage passes, and the next driver tries again. This one would have no kernel leases for as long as it runs.
-    Flip::Lines::failed($no_filter =~ s/\n\z//r) if $no_filter =~ /open files|allocate memory|buffer space|has changed/;
+    Flip::Lines::failed($no_filter =~ s/\n\z//r) if !$filter && grep { $! == $_ } SHORTAGES;
     return bless {
         addresses => Flip::Addresses->new,
         announcements => Flip::Announcements->new(Flip::Announcements::AFTER_A_TAKE),

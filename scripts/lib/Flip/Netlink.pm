@@ -124,6 +124,7 @@ sub list {
         return @found if defined $former && $former eq $this;
         $former = $this;
     }
+    $! = EAGAIN;
     die "the kernel's list has changed each time while it was read\n";
 }
 

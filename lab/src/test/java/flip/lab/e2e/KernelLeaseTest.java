@@ -26,10 +26,10 @@ class KernelLeaseTest {
     @AutoClose private final DriverScene scene = new DriverScene();
     private final Path folder = scene.folder();
 
-    /** The agent then starts another driver, which tries again. */
+    /** The agent then starts another driver. The words of an error depend on the C library. */
     @Test
     void aShortageAtTheStartDoesNotPassForAKernelWithoutNftables() {
-        String failing = "*Flip::Nftables::tables = sub { $! = Errno::%s(); die \"$!\\n\" };";
+        String failing = "*Flip::Nftables::tables = sub { $! = Errno::%s(); die \"no\\n\" };";
 
         assertThat(scene.start(scene.changed(failing.formatted("ENOMEM"))).exitCode()).isNotZero();
         assertThat(scene.start(scene.changed(failing.formatted("EINVAL"))).next())
