@@ -2,6 +2,8 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -32,22 +34,26 @@ class KeeperTest {
 
     @Test
     void aProcessThatGotTheIdOfAnEndedJobIsNotKilledWithItsOrphans() {
-        String said =
-                scene.host()
-                        .namespace()
-                        .run(
-                                "unshare",
-                                "--pid",
-                                "--fork",
-                                "--kill-child",
-                                "--mount-proc",
-                                "sh",
-                                "-c",
-                                REUSE,
-                                TwoHosts.script("lib") + "/keeper.pl",
-                                scene.folder().toString());
+        String said = run(REUSE, "unshare", "--pid", "--fork", "--kill-child", "--mount-proc");
 
         assertThat(said).contains("same id", "ended by TERM");
+    }
+
+    /** Nobody searches for the children then. They hold the pipe to {@code cat} open. */
+    @Test
+    void theKernelKillsAJobAndItsChildrenWhenTheKeeperIsKilled() {
+        String line =
+                """
+                cd "$1" && mkfifo orders output || exit
+                perl "$0" mark sh -c 'sleep 20 && echo survived & echo started; wait' \
+                    <>orders 2>output >/dev/null &
+                exec <output
+                read -r started && echo "$started"
+                kill -KILL $!
+                cat
+                """;
+
+        assertThat(run(line)).contains("started").doesNotContain("survived");
     }
 
     /** The unit protects the agent from the OOM killer. A job that grows must not share that. */
@@ -59,16 +65,14 @@ class KeeperTest {
                 perl "$0" mark cat /proc/self/oom_score_adj <>orders 2>&1 >/dev/null
                 """;
 
-        String said =
-                scene.host()
-                        .namespace()
-                        .run(
-                                "sh",
-                                "-c",
-                                line,
-                                TwoHosts.script("lib") + "/keeper.pl",
-                                scene.folder().toString());
+        assertThat(run(line).strip()).isEqualTo("0");
+    }
 
-        assertThat(said.strip()).isEqualTo("0");
+    /** Runs shell commands, with the keeper as $0 and a folder as $1. */
+    private String run(String commands, String... wrapper) {
+        List<String> command = new ArrayList<>(List.of(wrapper));
+        String keeper = TwoHosts.script("lib") + "/keeper.pl";
+        command.addAll(List.of("sh", "-c", commands, keeper, scene.folder().toString()));
+        return scene.host().namespace().run(command.toArray(String[]::new));
     }
 }
