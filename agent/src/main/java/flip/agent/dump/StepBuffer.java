@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -37,10 +38,21 @@ final class StepBuffer {
                 text =
                         new PrintWriter(
                                 new OutputStreamWriter(
-                                        new GZIPOutputStream(bytes), StandardCharsets.UTF_8));
+                                        new FastGzip(bytes), StandardCharsets.UTF_8));
             } catch (IOException e) {
                 throw new UncheckedIOException("in memory", e);
             }
+        }
+    }
+
+    /**
+     * Gzip at its fastest level, because the event loop waits for it. A configuration of 500 KB
+     * takes up to 30 ms, but 230 ms at the usual level. A stranger may repeat such a message.
+     */
+    private static final class FastGzip extends GZIPOutputStream {
+        FastGzip(OutputStream out) throws IOException {
+            super(out);
+            def.setLevel(Deflater.BEST_SPEED);
         }
     }
 
