@@ -21,7 +21,6 @@ import java.util.Optional;
  * @param incarnation incarnation of this server; its number is 0 before the start sweep is over
  * @param phase phase of the node
  * @param view installed view
- * @param viewAge time since that view was installed
  * @param configurationVersion version of the configuration that the node acts on
  * @param quorum number of voters that must agree; as configured before a cluster is formed
  * @param voters number of voters
@@ -41,7 +40,6 @@ public record NodeStatus(
         Incarnation incarnation,
         Phase phase,
         View view,
-        Duration viewAge,
         long configurationVersion,
         int quorum,
         int voters,
@@ -95,6 +93,8 @@ public record NodeStatus(
      * @param leased whether the server says that it holds a lease
      * @param problems problems that the server tells all others
      * @param settled highest epoch for which the server has settled; -1 when it announced none
+     * @param behind time since this node installed the first view for which the server has not
+     *     settled, at most {@code since}; zero if there is none
      * @param suspected whether this node suspects it, because there was no round trip for L
      */
     public record ServerStatus(
@@ -108,6 +108,7 @@ public record NodeStatus(
             boolean leased,
             ImmutableSet<Header.Problem> problems,
             long settled,
+            Duration behind,
             boolean suspected) {}
 
     /**

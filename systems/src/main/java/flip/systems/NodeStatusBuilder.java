@@ -26,6 +26,9 @@ final class NodeStatusBuilder {
     private static final MemberStatus UNHEARD =
             member(new Incarnation(0, 0), -1, false, ImmutableSet.of(), false);
 
+    /** Far more views than a cluster agrees on in the seconds that a server may lag. */
+    private static final int MOST_VIEWS = 256;
+
     private final ServerId self;
 
     /** Configuration file at the start, used until the cluster has agreed on one. */
@@ -38,7 +41,8 @@ final class NodeStatusBuilder {
     /** Moment at which this node installed the present state of each server. */
     private final Map<ServerId, Moment> changedAt = new TreeMap<>();
 
-    private Moment installedAt;
+    /** Moments at which this node installed its latest views, by epoch. */
+    private final TreeMap<Long, Moment> installedAt = new TreeMap<>();
 
     NodeStatusBuilder(
             ServerId self,
@@ -51,13 +55,16 @@ final class NodeStatusBuilder {
         this.membership = membership;
         this.reconciler = reconciler;
         this.start = start;
-        installedAt = start;
     }
 
     /** Notes which servers have another state in a view that is about to be installed. */
     void installs(Moment now, View view) {
         View before = reconciler.desiredState().view();
-        installedAt = now;
+        installedAt.tailMap(view.epoch()).clear(); // Another cluster counts its own epochs.
+        installedAt.put(view.epoch(), now);
+        if (installedAt.size() > MOST_VIEWS) {
+            installedAt.pollFirstEntry();
+        }
         changedAt.keySet().retainAll(view.serverStates().keySet());
         view.serverStates()
                 .forEach(
@@ -86,7 +93,6 @@ final class NodeStatusBuilder {
                 membership.incarnation(),
                 phase,
                 view,
-                now.since(installedAt),
                 planned.isFormed() ? planned.configVersion().version() : configuration.version(),
                 view.isFormed() ? view.quorum() : configuration.quorum(),
                 voters.size(),
@@ -137,11 +143,13 @@ final class NodeStatusBuilder {
         for (ServerId server : all) {
             Optional<ServerState> agreed = view.stateOf(server);
             MemberStatus member = seen(members, server);
+            Moment changed = changedAt.getOrDefault(server, start);
+            Map.Entry<Long, Moment> missed = installedAt.higherEntry(member.settled());
             servers.put(
                     server,
                     new ServerStatus(
                             stateName(view, server),
-                            now.since(changedAt.getOrDefault(server, start)),
+                            now.since(changed),
                             agreed.map(state -> state.incarnation().number()).orElse(0L),
                             agreed.map(ServerState::voter)
                                     .orElse(configuration.roster().voters().contains(server)),
@@ -151,6 +159,10 @@ final class NodeStatusBuilder {
                             member.leased(),
                             member.problems(),
                             member.settled(),
+                            now.since(
+                                    missed == null
+                                            ? now
+                                            : Moment.later(changed, missed.getValue())),
                             member.suspected()));
         }
         return servers.buildOrThrow();

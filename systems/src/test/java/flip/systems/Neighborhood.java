@@ -63,6 +63,10 @@ final class Neighborhood {
 
         Optional<PersistentState> disk = Optional.empty();
         boolean diskStalled;
+
+        /** Whether the network brings only pings and their answers here. */
+        boolean getsOnlyPings;
+
         private final List<Runnable> stalled = new ArrayList<>();
         private Optional<Node> node = Optional.empty();
         private int starts;
@@ -136,9 +140,12 @@ final class Neighborhood {
 
         @Override
         public void send(ServerId to, Message message) {
+            boolean isPing =
+                    message.body() instanceof Message.Ping || message.body() instanceof Message.Ack;
             if (!cut.contains(name)) {
                 houses.values().stream()
                         .filter(house -> house.id.equals(to) && !cut.contains(house.name))
+                        .filter(house -> !house.getsOnlyPings || isPing)
                         .forEach(
                                 house ->
                                         after(

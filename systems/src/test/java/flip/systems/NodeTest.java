@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Ballot;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
@@ -94,6 +95,25 @@ class NodeTest {
         assertThat(status.systems()).containsOnlyKeys("ip");
         assertThat(all.table()).isEmpty();
         assertThat(flip.runs).isEmpty();
+    }
+
+    @Test
+    void newViewsDoNotHideHowLongAServerIsBehind() {
+        Neighborhood all = formed(documented());
+        Neighborhood.House flip = all.house("flip");
+        all.house("flip2").getsOnlyPings = true;
+
+        for (Fitness fitness : List.of(Fitness.UNFIT, Fitness.FIT, Fitness.UNFIT)) {
+            long epoch = flip.node().view().epoch();
+            all.passes(Duration.ofSeconds(3));
+            flip.step(new Event.Checked("ip", fitness, "a reason"));
+            all.until(() -> flip.node().view().epoch() > epoch);
+        }
+
+        assertThat(flip.status().servers().get(Given.id("flip2")).behind())
+                .isGreaterThan(Duration.ofSeconds(6));
+        assertThat(flip.status().servers().get(Given.id("flip1")).behind())
+                .isLessThan(Duration.ofSeconds(1));
     }
 
     @Test

@@ -178,7 +178,7 @@ public final class StatusReportBuilder {
                             } else {
                                 // Only an answer from after that time tells.
                                 if (behind.contains(id)
-                                        && status.viewAge()
+                                        && server.behind()
                                                         .minus(server.silent())
                                                         .compareTo(SETTLING)
                                                 > 0) {

@@ -36,7 +36,7 @@ class StatusReportBuilderTest {
     private static final ServerId OTHER = new ServerId("flip1");
 
     private boolean formed = true;
-    private Duration viewAge = Duration.ZERO;
+    private Duration behind = Duration.ZERO;
     private long settled = 9;
     private int reached = 2;
     private boolean leased = true;
@@ -57,7 +57,6 @@ class StatusReportBuilderTest {
                         new Incarnation(0x1234, 5),
                         NodeStatus.Phase.RUNNING,
                         view(),
-                        viewAge,
                         3,
                         2,
                         2,
@@ -128,6 +127,7 @@ class StatusReportBuilderTest {
                 true,
                 problems,
                 settled,
+                behind,
                 suspected);
     }
 
@@ -205,13 +205,13 @@ class StatusReportBuilderTest {
 
     @Test
     void aServerThatStaysBehindTheViewIsAProblem() {
-        viewAge = Duration.ofSeconds(3);
+        behind = Duration.ofSeconds(3);
         assertThat(report().problems()).isEmpty();
 
         settled = 8;
         assertThat(report().problems()).contains("flip1 has not carried out the last agreement");
 
-        viewAge = Duration.ofSeconds(2);
+        behind = Duration.ofSeconds(2);
         assertThat(report().problems()).isEmpty();
     }
 
