@@ -117,18 +117,7 @@ public final class OrderDesk {
         proposals.requireAgreeable(agreed.catalog());
         Change change = new Changes(request, agreed, author, host, keys).make();
         if (change.isEmpty()) {
-            String message =
-                    request.text("command").equals("apply")
-                            ? "this configuration is in force"
-                            : change.summary();
-            return new OrderAnswer(
-                    OrderAnswer.UNCHANGED,
-                    agreed.revision(),
-                    "nothing to do: " + message,
-                    "",
-                    List.of(),
-                    List.of(),
-                    true);
+            return unchanged(request, agreed, change);
         }
         Catalog next = change.draft().finish(author, OutputLines.printable(change.summary()));
         proposals.requireAgreeable(next);
@@ -147,12 +136,7 @@ public final class OrderDesk {
         }
         proposals.propose(agreed, next);
         String undo = undo(change, agreed);
-        List<String> lagging;
-        try {
-            lagging = await(request, agreed, next, moves);
-        } catch (IllegalStateException | OrderFailed e) {
-            lagging = List.of("what follows is not known: " + e.getMessage());
-        }
+        List<String> lagging = lagging(request, agreed, next, moves);
         String message =
                 change.summary()
                         + (lagging.isEmpty()
@@ -169,6 +153,28 @@ public final class OrderDesk {
                 lagging.isEmpty());
     }
 
+    /** Answers a command that is agreed already. Its first run may still be incomplete. */
+    private OrderAnswer unchanged(OrderRequest request, Agreed agreed, Change change) {
+        List<String> lagging =
+                request.flag("dry_run")
+                        ? List.of()
+                        : lagging(request, agreed, agreed.catalog(), List.of());
+        String message =
+                request.text("command").equals("apply")
+                        ? "this configuration is in force"
+                        : change.summary();
+        return new OrderAnswer(
+                OrderAnswer.UNCHANGED,
+                agreed.revision(),
+                lagging.isEmpty()
+                        ? "nothing to do: " + message
+                        : message + ", but " + String.join(", ", lagging),
+                "",
+                List.of(),
+                List.of(),
+                lagging.isEmpty());
+    }
+
     private String undo(Change change, Agreed before) {
         if (change.undo().equals(host.undoByFile(before.revision()))) {
             try {
@@ -181,9 +187,18 @@ public final class OrderDesk {
     }
 
     /** Waits until the servers have acted on the agreement. Returns what is still missing. */
+    private List<String> lagging(
+            OrderRequest request, Agreed before, Catalog next, List<Move> moves) {
+        try {
+            return await(request, before, next, moves);
+        } catch (IllegalStateException | OrderFailed e) {
+            return List.of("what follows is not known: " + e.getMessage());
+        }
+    }
+
     private List<String> await(
             OrderRequest request, Agreed before, Catalog next, List<Move> moves) {
-        if (!next.revision().keyIds().equals(before.catalog().revision().keyIds())) {
+        if (request.text("command").startsWith("key ") && !next.revision().keyIds().isEmpty()) {
             return keys.awaitSpread(request, new Agreed(before.view(), next, true));
         }
         long deadline = System.nanoTime() + ARRIVAL_LIMIT.toNanos();

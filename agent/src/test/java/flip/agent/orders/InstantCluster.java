@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The desk of server a, in a cluster that is up and agrees to everything at once. The other servers
@@ -45,6 +46,9 @@ final class InstantCluster implements ClusterAccess {
 
     /** Answers whether moves are complete. */
     volatile Predicate<List<Move>> arrival = moves -> true;
+
+    /** Answers which servers have not acted on the agreement. */
+    volatile Supplier<List<ServerId>> behind = List::of;
 
     private final Map<ServerId, KeyExchange> others = new TreeMap<>();
 
@@ -93,7 +97,7 @@ final class InstantCluster implements ClusterAccess {
 
     @Override
     public List<ServerId> behind(long epoch) {
-        return List.of();
+        return behind.get();
     }
 
     @Override

@@ -98,6 +98,17 @@ class UnusualOrdersTest {
     }
 
     @Test
+    void aCommandThatChangesNothingIsIncompleteWhileAServerIsBehind() {
+        cluster.behind = () -> List.of(new ServerId("b"));
+
+        OrderAnswer answer = cluster.order("'command': 'resume'");
+
+        assertThat(answer.outcome()).isEqualTo(OrderAnswer.UNCHANGED);
+        assertThat(answer.complete()).isFalse();
+        assertThat(answer.message()).contains("b may still act on the former configuration");
+    }
+
+    @Test
     void aRecordedQuestionAboutKeysIsAnsweredOnce() {
         ServerId b = new ServerId("b");
 

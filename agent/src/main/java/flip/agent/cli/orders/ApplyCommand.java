@@ -40,11 +40,13 @@ final class ApplyCommand implements Callable<Integer> {
     public Integer call() throws CommandFailed, IOException {
         Map<String, Object> request = OrderClient.request("apply", "configuration", clusterPart());
         OrderAnswer preview = client.send(request, true);
-        if (client.isDryRun() || preview.outcome().equals(OrderAnswer.UNCHANGED)) {
+        if (client.isDryRun()) {
             return client.print(preview);
         }
-        client.printPreview(preview);
-        consent.require("Apply this?");
+        if (!preview.outcome().equals(OrderAnswer.UNCHANGED)) {
+            client.printPreview(preview);
+            consent.require("Apply this?");
+        }
         // What the operator has seen is applied, or nothing.
         request.put("revision", preview.revision());
         return client.print(client.send(request, false));
