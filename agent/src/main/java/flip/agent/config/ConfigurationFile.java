@@ -138,10 +138,13 @@ public final class ConfigurationFile {
         Path usual = DefaultPaths.dataDir(DefaultPaths.folder(path), self, alone);
         Path dataDir = own.dataDir().orElse(usual);
         HostSafety safety = new HostSafety(file, path);
-        safety.checkPath("data_dir", dataDir);
-        own.adminSocket().ifPresent(safety::checkSocket);
-        file.path("key_file", DefaultPaths.folder(path))
-                .ifPresent(keyFile -> safety.checkPath("key_file", keyFile));
+        safety.checkDataDir(dataDir);
+        Path socket =
+                own.adminSocket().orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone));
+        if (!dataDir.equals(socket.getParent())) {
+            safety.checkSocket(socket);
+        }
+        file.path("key_file", DefaultPaths.folder(path)).ifPresent(safety::checkKeyFile);
         safety.checkPrograms(own.scriptsDirs());
         return Optional.of(
                 new Settings(
@@ -152,8 +155,7 @@ public final class ConfigurationFile {
                         own.scriptsDirs(),
                         own.pluginsDir(),
                         own.bind().orElse(here.host()),
-                        own.adminSocket()
-                                .orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone)),
+                        socket,
                         Draft.first(catalog.get()),
                         safety.problems(servers, own.bind())));
     }

@@ -24,20 +24,35 @@ final class HostSafety {
         this.path = path;
     }
 
+    /** A user can leave a file that belongs to root, and no later check could tell. */
+    void checkDataDir(Path dataDir) {
+        checkPath(
+                "data_dir",
+                dataDir,
+                " Another user may have left a key or a state there. Unless you trust all users, also stop the agent, and empty the folder.");
+    }
+
+    void checkKeyFile(Path keyFile) {
+        checkPath("key_file", keyFile, "");
+    }
+
+    private SourcePosition place(String key) {
+        return file.has(key) ? file.place(key) : SourcePosition.WHOLE;
+    }
+
     /** Reports a way for other users to change the file or folder that a key names. */
-    void checkPath(String key, Path named) {
-        SourcePosition place = file.has(key) ? file.place(key) : SourcePosition.WHOLE;
+    private void checkPath(String key, Path named, String advice) {
         FileAccess.openPart(named, path)
                 .ifPresent(
                         open ->
                                 file.problems()
                                         .unsafe(
-                                                place,
+                                                place(key),
                                                 "other users can change "
                                                         + named
                                                         + " through "
                                                         + open,
-                                                "Run `" + open.remedy() + "`."));
+                                                "Run `" + open.remedy() + "`." + advice));
     }
 
     /**
@@ -49,10 +64,10 @@ final class HostSafety {
                         open ->
                                 file.problems()
                                         .unsafe(
-                                                file.place("admin"),
+                                                place("admin"),
                                                 "other users can replace the management socket through "
                                                         + open,
-                                                "Choose a private folder, such as /run/flip."));
+                                                "Use a folder that only the agent may write, such as /run/flip with mode 750."));
     }
 
     void checkPrograms(ScriptsDirs offered) {

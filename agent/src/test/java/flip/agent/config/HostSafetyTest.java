@@ -75,7 +75,10 @@ class HostSafetyTest {
         assertThat(settings(SAFE).unsafe())
                 .singleElement()
                 .asString()
-                .contains("mode 770", "`chmod go-w " + folder.resolve(open) + "`");
+                .contains(
+                        "mode 770",
+                        "`chmod go-w " + folder.resolve(open) + "`",
+                        "empty the folder");
     }
 
     @Test

@@ -131,6 +131,30 @@ class SecurityTest {
         assertThat(victim).hasContent("precious");
     }
 
+    @Test
+    void anOpenFolderOfTheDefaultSocketIsUnsafe() {
+        ClusterFile file = scene.documented(Timings.SHORT);
+        file.json().remove("admin");
+        String line =
+                """
+                mount -t tmpfs -o mode=755 none /run && mkdir -m 777 /run/flip || exit
+                umask 77 && printf %s "$1" >/run/flip.json && "$0" validate /run/flip.json 2>&1
+                echo exit code $?
+                """;
+
+        String said =
+                Command.run(
+                        "unshare",
+                        "-m",
+                        "sh",
+                        "-c",
+                        line,
+                        Repository.launcher().toString(),
+                        file.json().toString());
+
+        assertThat(said).contains("replace the management socket through /run/flip", "exit code 1");
+    }
+
     /** The only port that the kernel would hand out is the agent's own. */
     @Test
     void serversGetSocketsOfTheirOwnOnAHostWithoutAFreePort() {
