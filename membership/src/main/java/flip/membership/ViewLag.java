@@ -31,9 +31,11 @@ final class ViewLag {
     void update(Moment now, Effects effects) {
         boolean before = isTooOld;
         View reached = self.stateTracker().durable().knownView();
-        if (isActing(reached)) {
+        boolean hasConfiguration = self.knownConfigs().inForce(reached).isPresent();
+        if (hasConfiguration && isDurable(reached)) {
             since = Optional.empty();
-        } else if (since.isEmpty() || !reached.equals(durable)) {
+        } else if (since.isEmpty() || (hasConfiguration && !reached.equals(durable))) {
+            // A new view is no progress without its configuration. A stranger can cause views.
             since = Optional.of(now);
         }
         durable = reached;
@@ -61,10 +63,6 @@ final class ViewLag {
                 : "the disk has not taken view "
                         + epoch
                         + ": the others take over the data of this server until then";
-    }
-
-    private boolean isActing(View reached) {
-        return isDurable(reached) && self.knownConfigs().inForce(reached).isPresent();
     }
 
     private boolean isDurable(View reached) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -64,8 +65,8 @@ final class Neighborhood {
         Optional<PersistentState> disk = Optional.empty();
         boolean diskStalled;
 
-        /** Whether the network brings only pings and their answers here. */
-        boolean getsOnlyPings;
+        /** Messages that the network brings here. */
+        Predicate<Message.Body> gets = body -> true;
 
         private final List<Runnable> stalled = new ArrayList<>();
         private Optional<Node> node = Optional.empty();
@@ -140,12 +141,10 @@ final class Neighborhood {
 
         @Override
         public void send(ServerId to, Message message) {
-            boolean isPing =
-                    message.body() instanceof Message.Ping || message.body() instanceof Message.Ack;
             if (!cut.contains(name)) {
                 houses.values().stream()
                         .filter(house -> house.id.equals(to) && !cut.contains(house.name))
-                        .filter(house -> !house.getsOnlyPings || isPing)
+                        .filter(house -> house.gets.test(message.body()))
                         .forEach(
                                 house ->
                                         after(

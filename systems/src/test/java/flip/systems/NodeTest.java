@@ -11,6 +11,7 @@ import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
@@ -101,7 +102,7 @@ class NodeTest {
     void newViewsDoNotHideHowLongAServerIsBehind() {
         Neighborhood all = formed(documented());
         Neighborhood.House flip = all.house("flip");
-        all.house("flip2").getsOnlyPings = true;
+        all.house("flip2").gets = it -> it instanceof Message.Ping || it instanceof Message.Ack;
 
         for (Fitness fitness : List.of(Fitness.UNFIT, Fitness.FIT, Fitness.UNFIT)) {
             long epoch = flip.node().view().epoch();
@@ -110,10 +111,31 @@ class NodeTest {
             all.until(() -> flip.node().view().epoch() > epoch);
         }
 
-        assertThat(flip.status().servers().get(Given.id("flip2")).behind())
-                .isGreaterThan(Duration.ofSeconds(6));
-        assertThat(flip.status().servers().get(Given.id("flip1")).behind())
-                .isLessThan(Duration.ofSeconds(1));
+        assertThat(flip.status().servers())
+                .hasEntrySatisfying(
+                        Given.id("flip2"),
+                        it -> assertThat(it.behind()).isGreaterThan(Duration.ofSeconds(6)))
+                .hasEntrySatisfying(
+                        Given.id("flip1"),
+                        it -> assertThat(it.behind()).isLessThan(Duration.ofSeconds(1)));
+    }
+
+    /** R20. A check that flaps makes the views. */
+    @Test
+    void aServerWithoutTheConfigurationGivesWayAlthoughNewViewsKeepComing() {
+        Neighborhood all = formed(documented());
+        Neighborhood.House flip = all.house("flip");
+        all.house("flip1").gets = it -> !(it instanceof Message.ConfigurationOffered);
+        flip.proposes("configuration 1");
+
+        for (int turn = 0; turn < 6; turn++) {
+            flip.step(
+                    new Event.Checked(
+                            "ip", turn % 2 == 0 ? Fitness.UNFIT : Fitness.FIT, "a reason"));
+            all.passes(Duration.ofSeconds(3));
+        }
+
+        assertThat(flip.node().view().isUp(Given.id("flip1"))).isFalse();
     }
 
     @Test
