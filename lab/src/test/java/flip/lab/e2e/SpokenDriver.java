@@ -104,6 +104,12 @@ final class SpokenDriver implements AutoCloseable {
         }
     }
 
+    /** Waits until the watch on addresses has heard everything that was said before. */
+    void awaitHeard() {
+        say("mark");
+        assertThat(next()).isEqualTo("refused mark no such request");
+    }
+
     /** Says lines as they are, all at once. */
     void say(String... said) {
         try {

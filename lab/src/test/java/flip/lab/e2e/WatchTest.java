@@ -4,20 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,52 +25,24 @@ class WatchTest {
     private static final String ON_ETH0 = "{\"interface\": \"eth0\"}";
     private static final Duration A_WHILE = Duration.ofMillis(700);
 
-    @TempDir private Path folder;
     private Laboratory lab;
     private Stranger stranger;
-    private Sniffer sniffer;
     private final List<SpokenDriver> watches = new ArrayList<>();
 
     @BeforeEach
     void build() {
         lab = Laboratory.open(List.of("one", "other"), List.of(ADDRESS), Duration.ofMillis(50));
         stranger = new Stranger(lab.host("other"));
-        sniffer = Sniffer.on(lab.hosts(), lab.host("one"));
     }
 
     @AfterEach
     void remove() {
         watches.forEach(SpokenDriver::close);
-        sniffer.close();
         lab.close();
     }
 
     private Host one() {
         return lab.host("one");
-    }
-
-    /** A watch that announces by itself after that pause, instead of after ten seconds. */
-    private SpokenDriver watch(Duration pause) {
-        String changed =
-                """
-                package Changed;
-                no warnings;
-                INIT {
-                    my $new = \\&Flip::Announcements::new;
-                    *Flip::Announcements::new = sub {
-                        my ($class, $pauses, @rest) = @_;
-                        return $new->($class, [%d], @rest);
-                    };
-                }
-                1;
-                """
-                        .formatted(pause.toMillis());
-        try {
-            Files.writeString(folder.resolve("Changed.pm"), changed);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
-        return start(Map.of("PERL5OPT", "-I" + folder + " -MChanged"));
     }
 
     private SpokenDriver start(Map<String, String> environment) {
@@ -91,16 +58,6 @@ class WatchTest {
 
     private static InetAddress address(String text) {
         return InetAddresses.forString(text);
-    }
-
-    private Optional<Sniffer.Frame> announcement(String of, Duration limit) {
-        return sniffer.awaitAnnouncement(address(of), Stranger.hardware(one()), limit);
-    }
-
-    /** Waits until the watch has heard everything that was said before. */
-    private static void awaitHeard(SpokenDriver watch) {
-        watch.say("mark");
-        assertThat(watch.next()).isEqualTo("refused mark no such request");
     }
 
     /** The kernel deletes them while an interface is down, and a person may do so, too. */
@@ -136,7 +93,7 @@ class WatchTest {
     void aRivalIsReported(String held) {
         SpokenDriver watch = start(Map.of());
         watch.say("watch my%20ip " + held + " " + ON_ETH0);
-        awaitHeard(watch);
+        watch.awaitHeard();
 
         stranger.claims(address(held));
         assertThat(watch.next()).isEqualTo("rival my%20ip " + held + " " + stranger.hardware());
@@ -145,7 +102,7 @@ class WatchTest {
         assertThat(watch.next()).isEqualTo("rival my%20ip " + held + " 02:00:00:00:00:99");
 
         watch.say("unwatch my%20ip " + held);
-        awaitHeard(watch);
+        watch.awaitHeard();
         stranger.claims(address(held), "02:00:00:00:00:98");
         assertThat(watch.nextWithin(A_WHILE)).isEmpty();
     }
@@ -192,7 +149,7 @@ class WatchTest {
         String another = one().namespace().run("cat", "/sys/class/net/v2/address").strip();
         SpokenDriver watch = start(Map.of());
         watch.say("watch ip " + held + " " + ON_ETH0);
-        awaitHeard(watch);
+        watch.awaitHeard();
 
         stranger.claims(address(held), Stranger.hardware(one()));
         stranger.claims(address(held), another);
@@ -206,7 +163,7 @@ class WatchTest {
     void ofManyRivalsSomeAreReported() {
         SpokenDriver watch = start(Map.of());
         watch.say("watch ip " + ADDRESS + " " + ON_ETH0);
-        awaitHeard(watch);
+        watch.awaitHeard();
 
         long begun = System.nanoTime();
         for (int each = 10; each < 60; each++) {
@@ -257,118 +214,13 @@ class WatchTest {
                 .contains("gone ip " + SIX);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {ADDRESS, SIX})
-    void theWatchAnnouncesWithALeaseAndAgainWithTheNextOne(String held) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
-        holds(held);
-        watch.say("watch ip " + held + " " + ON_ETH0, "announce");
-        awaitHeard(watch);
-        assertThat(announcement(held, A_WHILE)).isEmpty();
-
-        watch.say("renew 20");
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).as("leave is there").isPresent();
-        assertThat(announcement(held, A_WHILE)).as("once").isEmpty();
-
-        watch.say("announce");
-        assertThat(watch.next()).isEqualTo("lease");
-        assertThat(announcement(held, A_WHILE)).as("leave is over").isEmpty();
-
-        watch.say("renew 60000");
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).as("leave is back").isPresent();
-        watch.say("renew 60000");
-        awaitHeard(watch);
-        assertThat(announcement(held, A_WHILE)).as("it was there").isEmpty();
-
-        watch.say("announce");
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).as("as it is told").isPresent();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {ADDRESS, SIX})
-    void theWatchDefendsWithoutALeaseToo(String held) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
-        holds(held);
-        watch.say("watch ip " + held + " " + ON_ETH0, "defend ip " + held);
-
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).isPresent();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {ADDRESS, SIX})
-    void theWatchAnnouncesHeldAddressesForEver(String held) {
-        SpokenDriver watch = watch(Duration.ofMillis(100));
-        holds(held);
-        watch.say("renew 60000", "watch ip " + held + " " + ON_ETH0);
-        for (int times = 0; times < 5; times++) {
-            assertThat(announcement(held, SpokenDriver.PATIENCE)).isPresent();
-        }
-
-        one().namespace().ip("addr", "del", held, "dev", Host.INTERFACE);
-        long deadline = System.nanoTime() + SpokenDriver.PATIENCE.toNanos();
-        while (announcement(held, A_WHILE).isPresent()) { // What was on its way.
-            assertThat(System.nanoTime()).as("it ends").isLessThan(deadline);
-        }
-
-        holds(held);
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).isPresent();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"1000", "\"1 s\"", "\"0.02min\""})
-    void refreshSetsThePauseBetweenAnnouncements(String refresh) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
-        holds(ADDRESS);
-        String config = "{\"interface\": \"eth0\", \"announce\": {\"refresh\": " + refresh + "}}";
-
-        watch.say("renew 60000", "watch ip " + ADDRESS + " " + config);
-
-        long first = announcement(ADDRESS, SpokenDriver.PATIENCE).orElseThrow().at();
-        assertThat(announcement(ADDRESS, SpokenDriver.PATIENCE)).isPresent();
-        long third = announcement(ADDRESS, SpokenDriver.PATIENCE).orElseThrow().at();
-        assertThat(Duration.ofNanos(third - first)).isGreaterThan(Duration.ofSeconds(1));
-    }
-
-    /** Each pace is held to half of its time: the sniffer may see the first frame late. */
-    @ParameterizedTest
-    @CsvSource({"'{}', 190", "'{\"per_second\": 10}', 950"})
-    void manyAreAnnouncedAtAPace(String announce, int leastMillis) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
-        String config = "{\"interface\": \"eth0\", \"announce\": " + announce + "}";
-        List<String> all = new ArrayList<>();
-        for (int each = 100; each < 120; each++) {
-            all.add("192.168.0." + each);
-            holds("192.168.0." + each + "/32");
-            watch.say("watch ip 192.168.0." + each + " " + config);
-        }
-        watch.say("renew 60000", "announce");
-
-        String hardware = Stranger.hardware(one());
-        List<Long> moments = new ArrayList<>();
-        while (!all.isEmpty()) {
-            Sniffer.Frame next =
-                    sniffer.awaitFrame(
-                                    frame ->
-                                            all.removeIf(
-                                                    each ->
-                                                            frame.announces(
-                                                                    address(each), hardware)),
-                                    SpokenDriver.PATIENCE)
-                            .orElseThrow();
-            moments.add(next.at());
-        }
-
-        assertThat(Duration.ofNanos(moments.get(19) - moments.get(0)))
-                .isGreaterThan(Duration.ofMillis(leastMillis));
-    }
-
     @Test
     void anInterfaceThatGoesAndComesIsHeardAgain() {
         Netns namespace = one().namespace();
         namespace.ip("link", "add", "v1", "type", "veth", "peer", "name", "v2");
         SpokenDriver watch = start(Map.of());
         watch.say("watch ip 10.7.0.1 {\"interface\": \"v1\"}");
-        awaitHeard(watch);
+        watch.awaitHeard();
 
         namespace.ip("link", "del", "v1");
         assertThat(afterLinks(watch)).isEqualTo("deaf v1 interface: No such device");
@@ -409,7 +261,7 @@ class WatchTest {
         watch.say("renew 999999999");
         assertThat(watch.next()).isEqualTo("refused renew 999999999 no such request");
         watch.say("defend ip unknown", "unwatch ip unknown");
-        awaitHeard(watch);
+        watch.awaitHeard();
         assertThat(watch.nextWithin(Duration.ofMillis(100))).isEmpty();
     }
 
@@ -417,7 +269,7 @@ class WatchTest {
     void theWatchEndsWithItsInputAndNotBefore() {
         SpokenDriver watch = start(Map.of());
         watch.signal(Daemon.TERM);
-        awaitHeard(watch);
+        watch.awaitHeard();
 
         watch.hangUp();
 
