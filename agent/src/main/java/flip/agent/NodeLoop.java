@@ -332,10 +332,8 @@ final class NodeLoop implements World {
         unsent.add(() -> transmit(to, message));
     }
 
-    /** Without an address, a message is lost, as on any network. */
     private void transmit(ServerId to, Message message) {
-        boolean listed = addresses.isListed(to);
-        addresses.of(to).ifPresent(at -> bound().send(at, Wire.encode(message), listed));
+        addresses.send(bound(), to, Wire.encode(message));
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import flip.agent.net.SealedEndpoint;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
@@ -27,6 +28,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +65,9 @@ final class ServerAddresses implements AutoCloseable {
 
     /** Address of each host in the roster, as far as it is known. */
     private final Map<String, InetAddress> found = new ConcurrentHashMap<>();
+
+    /** Whether an address may have lost its server since the last packet. */
+    private final AtomicBoolean hasChanged = new AtomicBoolean();
 
     private final UnlistedAddresses unlistedAddresses = new UnlistedAddresses();
 
@@ -124,6 +130,7 @@ final class ServerAddresses implements AutoCloseable {
             roster = newRoster;
             unlistedAddresses.forget(newRoster);
             take(newRoster);
+            hasChanged.set(true);
         }
     }
 
@@ -179,9 +186,16 @@ final class ServerAddresses implements AutoCloseable {
         return roster.find(server).map(this::reached).orElseGet(() -> unlistedAddresses.of(server));
     }
 
-    /** Tells whether the roster in force has a server. */
-    boolean isListed(ServerId server) {
-        return roster.find(server).isPresent();
+    /** Sends to a server. Without an address, the payload is lost. Only on the event loop. */
+    void send(SealedEndpoint endpoint, ServerId to, byte[] payload) {
+        if (hasChanged.getAndSet(false)) {
+            endpoint.keepOnly(
+                    roster.servers().stream()
+                            .map(this::reached)
+                            .flatMap(Optional::stream)
+                            .collect(Collectors.toSet()));
+        }
+        of(to).ifPresent(at -> endpoint.send(at, payload, roster.find(to).isPresent()));
     }
 
     private Optional<InetSocketAddress> reached(Server server) {
@@ -221,6 +235,7 @@ final class ServerAddresses implements AutoCloseable {
             InetAddress address = resolver.lookUp(server.host(), ipv4);
             if (!ipv4 || address instanceof Inet4Address) {
                 found.put(server.host(), address);
+                hasChanged.set(true);
                 troubled.remove(server.host());
             } else if (troubled.add(server.host())) {
                 // The name server may have told another version of IP when this agent started.

@@ -1,5 +1,6 @@
 package flip.agent.net;
 
+import com.google.common.collect.Sets;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.nio.NioIoOps;
@@ -16,8 +17,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,9 +55,6 @@ final class DatagramSockets {
      */
     private static final int MOST_NEW_SALTS = 4;
 
-    /** Most sockets of servers: twice the largest cluster. The longest unused one is closed. */
-    private static final int MOST_SERVERS = 512;
-
     /** Kernel's receive buffer. It has room for some hundred datagrams, and drops more. */
     private static final int INBOX_BYTES = 256 * 1024;
 
@@ -71,8 +71,7 @@ final class DatagramSockets {
     private final PayloadIntake payloadIntake;
     private final NetworkEventLog counts;
     private final DatagramChannel shared;
-    private final Map<InetSocketAddress, DatagramChannel> ofServers =
-            new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<InetSocketAddress, DatagramChannel> ofServers = new HashMap<>();
 
     /** Longer than any datagram of flip, so that an oversized one is noticed. */
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(Sealer.DATAGRAM_LIMIT_BYTES + 1);
@@ -119,10 +118,18 @@ final class DatagramSockets {
      * @throws java.nio.channels.UnsupportedAddressTypeException for the other version of IP
      */
     boolean send(InetSocketAddress server, byte[] datagram, boolean listed) throws IOException {
-        if (listed && ofServers.get(server) == null && shared.isOpen()) {
+        if (listed && !ofServers.containsKey(server) && shared.isOpen()) {
             expect(server);
         }
         return shared.send(buffer.clear().put(datagram).flip(), server) > 0;
+    }
+
+    /** Closes the sockets of all other addresses. A stranger may have one of them by now. */
+    void keepOnly(Set<InetSocketAddress> servers) {
+        for (InetSocketAddress former :
+                Sets.difference(ofServers.keySet(), servers).immutableCopy()) {
+            close(Objects.requireNonNull(ofServers.remove(former)));
+        }
     }
 
     /** Tells whether a server has this address. */
@@ -158,11 +165,6 @@ final class DatagramSockets {
         } catch (IOException e) {
             // No route leads there, for instance. The next packet tries again.
             log.debug("{} is heard on the shared socket: {}", server, e.toString());
-        }
-        if (ofServers.size() > MOST_SERVERS) {
-            var unused = ofServers.values().iterator();
-            close(unused.next());
-            unused.remove();
         }
     }
 

@@ -16,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -136,6 +137,11 @@ public final class SealedEndpoint implements AutoCloseable {
         } else {
             sendDatagram(to, payload, listed);
         }
+    }
+
+    /** Puts all other addresses under the limits for strangers. Only on the event loop. */
+    public void keepOnly(Set<InetSocketAddress> servers) {
+        udp.keepOnly(servers);
     }
 
     /**
