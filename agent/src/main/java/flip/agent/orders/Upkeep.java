@@ -1,6 +1,7 @@
 package flip.agent.orders;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.admin.OrderFailed;
@@ -14,6 +15,7 @@ import flip.systems.catalog.Order;
 import flip.systems.placement.Draft;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -57,6 +59,7 @@ public final class Upkeep implements AutoCloseable {
                     new ThreadFactoryBuilder().setNameFormat("flip-upkeep").setDaemon(true).build(),
                     new ThreadPoolExecutor.DiscardPolicy());
 
+    private final OrderTimers orderTimers = new OrderTimers();
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private final AtomicReference<Read> waiting = new AtomicReference<>();
     private volatile Catalog latest;
@@ -250,20 +253,18 @@ public final class Upkeep implements AutoCloseable {
                 agreed.view().serverStates().keySet().stream()
                         .filter(it -> agreed.view().isUp(it) && it.compareTo(host.self()) < 0)
                         .count();
-        long now = System.currentTimeMillis() - TimeUnit.SECONDS.toMillis(turn);
-        List<Order> timed =
-                agreed.catalog().revision().orders().stream()
-                        .filter(it -> it.note().untilMillis() != 0)
-                        .toList();
-        List<Order> over = timed.stream().filter(it -> it.note().untilMillis() <= now).toList();
+        Map<Order, Duration> left =
+                Maps.transformValues(
+                        orderTimers.left(
+                                agreed.catalog().revision().orders(),
+                                System.currentTimeMillis(),
+                                System.nanoTime()),
+                        it -> it.plusSeconds(turn));
+        List<Order> over = List.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
         if (over.isEmpty()) {
-            return timed.stream()
-                    .map(
-                            it ->
-                                    Comparators.min(
-                                            PERIOD,
-                                            Duration.ofMillis(it.note().untilMillis() - now)))
-                    .min(Duration::compareTo);
+            return left.values().stream()
+                    .min(Duration::compareTo)
+                    .map(it -> Comparators.min(PERIOD, it.plusMillis(1)));
         }
         String summary =
                 "the time is over for: "
