@@ -115,6 +115,9 @@ public final class DataDir implements AutoCloseable {
                                 LinkOption.NOFOLLOW_LINKS)
                         : Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
         checkPlain(file);
+        if (exclusive) { // Its owner could lock it at any time, and keep the next agent out.
+            StateFile.checkOwner(file);
+        }
         try {
             FileChannel lockFile = FileChannel.open(file, how, FileOps.FOR_US_ALONE);
             try {

@@ -53,6 +53,17 @@ class DataDirTest {
     }
 
     @Test
+    void aLockFileOfAnotherUserIsRefused() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        Path lock = Files.createFile(folder.resolve("lock"));
+        Files.setAttribute(lock, "unix:uid", 4242);
+
+        assertThatThrownBy(() -> StateFile.open(folder))
+                .isInstanceOf(DataDirRefused.class)
+                .hasMessageContainingAll(lock.toString(), "another user made it");
+    }
+
+    @Test
     void aSymbolicLinkToAFolderIsAFolder() throws IOException {
         Path link = Files.createSymbolicLink(folder.resolve("link"), folder);
 
