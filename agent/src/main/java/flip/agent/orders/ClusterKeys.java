@@ -162,12 +162,18 @@ public final class ClusterKeys {
     /** Brings the keys of this server in line with the document. Returns whether they are. */
     synchronized boolean follow(Agreed agreed) {
         List<String> wanted = agreed.catalog().revision().keyIds();
-        if (wanted.isEmpty() || wanted.equals(ids(secrets))) {
+        boolean hasThem = wanted.equals(ids(secrets));
+        if (wanted.isEmpty() || (hasThem && isStored)) {
             trouble = "";
             return true;
         }
         if (!agreed.isLeased()) {
             return false; // The document may be old, and the keys a newer copy.
+        }
+        if (hasThem) { // They are from the file. An older file must not bring a removed key back.
+            trouble = "";
+            store(secrets);
+            return trouble.isEmpty();
         }
         Map<String, String> known = new TreeMap<>();
         fresh.forEach(secret -> known.put(KeyRing.id(secret), secret));

@@ -190,4 +190,15 @@ class UnusualOrdersTest {
 
         assertThat(cluster.document.revision().keyIds()).containsExactly(own);
     }
+
+    @Test
+    void aServerThatJoinsWithTheRightKeyNoLongerDependsOnItsFile() {
+        String own = cluster.settings.keys().values().get(0);
+        cluster.document =
+                draft().keys(ImmutableList.of(KeyRing.id(own))).finish("a test", "a key");
+
+        assertThat(cluster.keys.follow(cluster.now())).isTrue();
+
+        assertThat(cluster.keys.file()).content().contains(own);
+    }
 }
