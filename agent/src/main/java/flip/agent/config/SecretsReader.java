@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 
 /** Reads the shared secrets: {@code key}, {@code key_file} or {@code keys}. */
 final class SecretsReader {
-    private static final int SHORT = 16;
-    private static final int FEWEST_DIFFERENT = 8;
     private static final int LARGEST_FILE_BYTES = 4096;
     private static final String REMEDY = "`flip keygen` makes a good one.";
     private static final String ORDER = "The first one encrypts, and all decrypt.";
@@ -109,7 +107,7 @@ final class SecretsReader {
     }
 
     private SharedSecrets checked(String key, SourcePosition position) {
-        weakness(key)
+        SharedSecrets.weakness(key)
                 .ifPresent(
                         why ->
                                 file.problems()
@@ -118,19 +116,6 @@ final class SecretsReader {
                                                 "this key " + why + ", and can be guessed",
                                                 REMEDY));
         return new SharedSecrets(ImmutableList.of(key));
-    }
-
-    /** One recorded packet is enough to try keys, by the billion. */
-    private static Optional<String> weakness(String key) {
-        if (key.codePointCount(0, key.length()) < SHORT) {
-            return Optional.of("has fewer than " + SHORT + " characters");
-        }
-        if (key.codePoints().distinct().count() < FEWEST_DIFFERENT) {
-            return Optional.of("has fewer than " + FEWEST_DIFFERENT + " different characters");
-        }
-        return key.matches("\\(.* .*\\)")
-                ? Optional.of("is a placeholder from the documentation")
-                : Optional.empty();
     }
 
     private Optional<SharedSecrets> fromFile(Path keyFile) {

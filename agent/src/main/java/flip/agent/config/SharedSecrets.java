@@ -3,6 +3,7 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableList;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * Shared secrets of the cluster. The first one seals, and all of them open. They are never printed.
@@ -13,6 +14,9 @@ public record SharedSecrets(ImmutableList<String> values) {
     /** Most keys. A change of the key needs two. Each key costs time to try. */
     public static final int MOST = 8;
 
+    private static final int SHORT = 16;
+    private static final int FEWEST_DIFFERENT = 8;
+
     /** As strong as the cipher that the secret is for. */
     private static final int RANDOM_BYTES = 32;
 
@@ -21,6 +25,21 @@ public record SharedSecrets(ImmutableList<String> values) {
         byte[] secret = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(secret);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    }
+
+    /**
+     * Tells why a key can be guessed. One recorded packet is enough to try keys, by the billion.
+     */
+    public static Optional<String> weakness(String key) {
+        if (key.codePointCount(0, key.length()) < SHORT) {
+            return Optional.of("has fewer than " + SHORT + " characters");
+        }
+        if (key.codePoints().distinct().count() < FEWEST_DIFFERENT) {
+            return Optional.of("has fewer than " + FEWEST_DIFFERENT + " different characters");
+        }
+        return key.matches("\\(.* .*\\)")
+                ? Optional.of("is a placeholder from the documentation")
+                : Optional.empty();
     }
 
     @Override

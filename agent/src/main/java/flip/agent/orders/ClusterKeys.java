@@ -49,6 +49,7 @@ public final class ClusterKeys {
     private final ClusterAccess cluster;
     private final SideFile file;
     private final KeyExchange exchange;
+    private final boolean isTrial;
 
     /** Secrets that were made here, and are not in force yet. */
     private final List<String> fresh = new CopyOnWriteArrayList<>();
@@ -65,6 +66,7 @@ public final class ClusterKeys {
     public ClusterKeys(Settings settings, ClusterAccess cluster) {
         this.cluster = cluster;
         file = new SideFile(settings.dataDir().resolve("keys"));
+        isTrial = settings.isTrial();
         configured = settings.keys().values();
         secrets = configured;
         exchange = new KeyExchange(settings.self(), cluster, this::secrets);
@@ -112,9 +114,30 @@ public final class ClusterKeys {
         return file.path().toAbsolutePath();
     }
 
-    /** Reason why this server does not have the keys of the cluster; empty if it has. */
+    /** Reason why this server lacks a key of the cluster, or why a stored key is unsafe. */
     Optional<String> problem() {
-        return Optional.of(trouble).filter(it -> !it.isEmpty());
+        return Optional.of(trouble).filter(it -> !it.isEmpty()).or(this::weakKey);
+    }
+
+    /** The reader of the file finds the weak keys in it. A stored one may have left the file. */
+    private Optional<String> weakKey() {
+        return secrets.stream()
+                .filter(it -> isStored && !isTrial)
+                .flatMap(
+                        it ->
+                                SharedSecrets.weakness(it)
+                                        .map(
+                                                why ->
+                                                        "the cluster accepts key %s, which %s, and can be guessed: use another, and run `%s`"
+                                                                .formatted(
+                                                                        KeyRing.id(it),
+                                                                        why,
+                                                                        flip(
+                                                                                KEY,
+                                                                                "remove",
+                                                                                KeyRing.id(it))))
+                                        .stream())
+                .findFirst();
     }
 
     /** Takes the keys of a file that was read again. Returns whether a restart would use them. */

@@ -53,10 +53,17 @@ final class InstantCluster implements ClusterAccess {
     private final Map<ServerId, KeyExchange> others = new TreeMap<>();
 
     InstantCluster(Path folder) {
+        this(folder, "127.0.0.1");
+    }
+
+    InstantCluster(Path folder, String address) {
         Path file = folder.resolve("flip.json");
         ReadResult read =
                 ConfigurationFile.read(
-                        FILE.formatted(folder), file, new LocalIdSource.Named("a"), false);
+                        FILE.replace("127.0.0.1", address).formatted(folder),
+                        file,
+                        new LocalIdSource.Named("a"),
+                        false);
         settings = ((ReadResult.Accepted) read).settings();
         document = Draft.first(settings.catalog());
         keys = new ClusterKeys(settings, this);

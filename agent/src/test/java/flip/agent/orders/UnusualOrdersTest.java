@@ -201,4 +201,21 @@ class UnusualOrdersTest {
 
         assertThat(cluster.keys.file()).content().contains(own);
     }
+
+    @Test
+    void aWeakKeyThatOnlyDataDirHasIsAProblemExceptOnLoopback(@TempDir Path folder)
+            throws IOException {
+        InstantCluster real = new InstantCluster(folder, "10.0.0.1");
+        for (ClusterKeys keys : List.of(real.keys, cluster.keys)) {
+            Files.writeString(keys.file(), "[\"a key of sixteen or more\", \"secret\"]");
+            keys.load();
+        }
+
+        assertThat(real.keys.problem())
+                .get()
+                .asString()
+                .contains("can be guessed", "`flip key remove " + KeyRing.id("secret") + "`")
+                .doesNotContain("secret");
+        assertThat(cluster.keys.problem()).isEmpty();
+    }
 }
