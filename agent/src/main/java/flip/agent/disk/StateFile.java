@@ -166,10 +166,10 @@ public final class StateFile implements AutoCloseable {
 
     /** Notes, beside the state, the absolute paths of the programs that this host offers. */
     public void storePrograms(Set<String> paths) throws DataDirRefused {
-        if (!peekPrograms(dataDir.folder()).equals(Optional.of(paths))) {
-            store(
-                    dataDir.file(PROGRAMS_NAME),
-                    String.join("\n", paths).getBytes(StandardCharsets.UTF_8));
+        Path note = dataDir.file(PROGRAMS_NAME);
+        if (FileAccess.of(note).filter(FileAccess::isOpen).isPresent()
+                || !peekPrograms(dataDir.folder()).equals(Optional.of(paths))) {
+            store(note, String.join("\n", paths).getBytes(StandardCharsets.UTF_8));
         }
     }
 

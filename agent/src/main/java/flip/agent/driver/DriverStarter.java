@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.agent.config.FileAccess;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;
 import flip.agent.script.StartFailure;
@@ -95,10 +96,15 @@ final class DriverStarter {
             if (!Files.exists(lock)) {
                 Files.createFile(lock, OWNER_ONLY); // Whoever may read the file could lock it.
             }
-            if (Files.isReadable(lock) && Files.isRegularFile(lock, LinkOption.NOFOLLOW_LINKS)) {
+            if (Files.isReadable(lock)
+                    && Files.isRegularFile(lock, LinkOption.NOFOLLOW_LINKS)
+                    && FileAccess.of(lock).filter(FileAccess::isOpen).isEmpty()) {
                 return lock;
             }
-            log.warn("driver {} may not read its lock {}", name, lock);
+            log.warn(
+                    "driver {} cannot use its lock {}: that is no private file of this user. Remove it",
+                    name,
+                    lock);
         } catch (IOException e) {
             log.warn("driver {} cannot have its lock in {}: {}", name, dataDir, e.toString());
         }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,21 @@ class DataDirTest {
         assertThatThrownBy(() -> StateFile.open(folder))
                 .isInstanceOf(DataDirRefused.class)
                 .hasMessageContainingAll(lock.toString(), "another user made it");
+    }
+
+    @Test
+    void aNoteOfProgramsThatOthersMayChangeIsWrittenAnew() throws IOException {
+        try (StateFile stateFile = StateFile.open(folder)) {
+            stateFile.storePrograms(Set.of("/bin/up"));
+            Files.setAttribute(folder.resolve("programs"), "unix:mode", 0666);
+
+            stateFile.storePrograms(Set.of("/bin/up"));
+
+            assertThat(
+                            PosixFilePermissions.toString(
+                                    Files.getPosixFilePermissions(folder.resolve("programs"))))
+                    .isEqualTo("rw-------");
+        }
     }
 
     @Test

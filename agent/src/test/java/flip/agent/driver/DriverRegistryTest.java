@@ -190,6 +190,17 @@ class DriverRegistryTest {
         Files.delete(Path.of(fake.locks().get(0)));
     }
 
+    @Test
+    void aLockThatOthersMayChangeIsNotUsed() throws IOException {
+        Path open = Files.createFile(folder.resolve("data/fake.lock"));
+        Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-rw-rw-"));
+
+        fake.alive("ip", "1");
+
+        assertThat(fake.locks()).hasSize(1).doesNotContain(open.toString());
+        Files.delete(Path.of(fake.locks().get(0)));
+    }
+
     /** Jobs inherit the folder, and some load code from there. Anybody may write to /tmp. */
     @Test
     void aDriverWithATemporaryLockDoesNotRunBesideIt() throws IOException {
