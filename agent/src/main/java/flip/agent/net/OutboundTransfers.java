@@ -59,15 +59,21 @@ final class OutboundTransfers {
         this.local = new InetSocketAddress(local, 0);
     }
 
-    void send(InetSocketAddress to, byte[] sealed) {
+    /**
+     * Starts a transfer, or counts it as dropped. All unlisted addresses count as one server,
+     * because a stranger can choose them.
+     */
+    void send(InetSocketAddress to, byte[] sealed, boolean listed) {
         if (underWay.size() >= LIMIT_TRANSFERS
                 || heldBytes + sealed.length > LIMIT_HELD_BYTES
-                || underWay.keySet().stream().filter(other -> other.to.equals(to)).count()
+                || underWay.keySet().stream()
+                                .filter(other -> listed ? other.to.equals(to) : !other.listed)
+                                .count()
                         >= LIMIT_TRANSFERS_PER_SERVER) {
             counts.count(NetworkEvent.TRANSFER_DROPPED, to);
             return;
         }
-        new Transfer(to, sealed).begin();
+        new Transfer(to, sealed, listed).begin();
     }
 
     void close() {
@@ -78,8 +84,10 @@ final class OutboundTransfers {
     private final class Transfer extends SimpleChannelInboundHandler<ByteBuf> {
         private final InetSocketAddress to;
         private final byte[] sealed;
+        private final boolean listed;
 
-        Transfer(InetSocketAddress to, byte[] sealed) {
+        Transfer(InetSocketAddress to, byte[] sealed, boolean listed) {
+            this.listed = listed;
             this.to = to;
             this.sealed = sealed;
         }

@@ -20,6 +20,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -270,6 +272,21 @@ class TransferTest {
             assertThat(one.count(NetworkEvent.TRANSFER_SENT)).isEqualTo(1);
         }
         two.awaitStillListening(one);
+    }
+
+    @Test
+    void unlistedAddressesShareThePlacesOfOneServer() throws Exception {
+        TestPeer one = peer(LONG);
+        List<InetSocketAddress> all =
+                IntStream.range(2, 12)
+                        .mapToObj(it -> new InetSocketAddress("127.0.0." + it, 1))
+                        .toList();
+
+        one.whileBusy(
+                Executors.callable(
+                        () -> all.forEach(to -> one.endpoint().send(to, new byte[5_000], false))));
+
+        assertThat(one.count(NetworkEvent.TRANSFER_DROPPED)).isEqualTo(6);
     }
 
     @Test
