@@ -109,13 +109,14 @@ final class LocalSettingsReader {
         String remedy = "Write [\"/usr/local/bin/start-job\"].";
         ImmutableSet.Builder<String> paths = ImmutableSet.builder();
         for (Json item : file.items("programs", remedy)) {
-            if (item instanceof Json.Text text && text.value().matches("/\\P{Cntrl}+")) {
+            // A final slash marks a folder of scripts in data_dir (OfferedPrograms).
+            if (item instanceof Json.Text text && text.value().matches("/\\P{Cntrl}+(?<!/)")) {
                 paths.add(text.value());
             } else {
                 file.problems()
                         .error(
                                 item.position(),
-                                "a program must be an absolute path, not "
+                                "a program must be the absolute path of a file, not "
                                         + ProblemText.shown(item),
                                 remedy);
             }

@@ -37,6 +37,16 @@ class HostSafetyTest {
         assertThat(settings(SAFE).unsafe()).isEmpty();
     }
 
+    /** Without its file, `flip release` would take such an entry for a folder of scripts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/usr/bin/", "/", "//"})
+    void aFolderIsNoProgram(String path) {
+        ReadResult read =
+                read(SAFE.replace("\"programs\": [", "\"programs\": [\"" + path + "\", "));
+
+        assertThat(read.errors()).contains("must be the absolute path of a file");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
