@@ -1,5 +1,8 @@
 package flip.agent;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,6 +70,19 @@ class ImportTableTest {
                 .dependOnClassesThat()
                 .resideInAPackage("java.util.logging..")
                 .because("all others write to slf4j")
+                .check(SHELL);
+    }
+
+    @Test
+    void onlyOneClassReadsTheProcessesOfOtherUsers() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("HostProcesses")
+                .should()
+                .callMethodWhere(
+                        target(nameMatching("children|descendants|allProcesses"))
+                                .and(target(owner(nameMatching("java.lang.Process.*")))))
+                .because("the JDK reads all of /proc for that, and any user can make it hang")
                 .check(SHELL);
     }
 

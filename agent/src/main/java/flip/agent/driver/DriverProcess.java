@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.agent.script.HostProcesses;
 import flip.agent.script.ScriptExecutor;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -138,7 +139,7 @@ final class DriverProcess {
      */
     void kill() {
         if (process.isAlive()) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            HostProcesses.descendants(process.toHandle()).forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
     }

@@ -11,10 +11,15 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -29,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * environment of every process. When a lease ends, many runs are ended at once, so one search
  * serves all callers that asked before it began.
  */
-final class HostProcesses {
+public final class HostProcesses {
     /** Environment variable that has the mark. */
     static final String VARIABLE = "FLIP_RUN";
 
@@ -207,6 +212,24 @@ final class HostProcesses {
                                                 mark.group(1), its -> new CopyOnWriteArrayList<>())
                                         ::add);
             }
+        }
+    }
+
+    /**
+     * Returns the descendants of a process. Unlike the JDK, this reads no other process: any user
+     * can make that hang.
+     */
+    public static Set<ProcessHandle> descendants(ProcessHandle root) {
+        Set<ProcessHandle> found = new LinkedHashSet<>();
+        addDescendants(List.of(root), found);
+        return found;
+    }
+
+    /** Adds the descendants of processes to a set, parents first. */
+    static void addDescendants(Collection<ProcessHandle> roots, Set<ProcessHandle> found) {
+        Deque<ProcessHandle> parents = new ArrayDeque<>(roots);
+        while (!parents.isEmpty()) {
+            children(parents.remove()).stream().filter(found::add).forEach(parents::add);
         }
     }
 

@@ -5,8 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -123,12 +121,7 @@ final class ProcessTree {
     /** Adds processes that were started since the last search. Returns whether there were any. */
     private boolean look() {
         int before = known.size();
-        Deque<ProcessHandle> parents = new ArrayDeque<>(known);
-        while (!parents.isEmpty()) {
-            HostProcesses.children(parents.remove()).stream()
-                    .filter(known::add)
-                    .forEach(parents::add);
-        }
+        HostProcesses.addDescendants(known, known);
         return known.size() > before;
     }
 }
