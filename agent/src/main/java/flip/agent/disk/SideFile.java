@@ -66,12 +66,17 @@ public record SideFile(Path path) {
         }
     }
 
-    /** Deletes the files of a folder that match a glob, but for the newest ones. */
-    public static void keepNewest(Path folder, String glob, int count) throws DataDirRefused {
+    /**
+     * Deletes the files beside this one that match a glob, but for the newest ones. This one counts
+     * as the newest, whatever the clock says.
+     */
+    public void keepNewest(String glob, int count) throws DataDirRefused {
+        Path folder = path.toAbsolutePath().resolveSibling("");
         try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
             List<Path> files = Lists.newArrayList(found);
+            files.remove(path.toAbsolutePath());
             files.sort(Comparator.comparingLong(it -> -it.toFile().lastModified()));
-            for (Path old : Iterables.skip(files, count)) {
+            for (Path old : Iterables.skip(files, count - 1)) {
                 Files.deleteIfExists(old);
             }
         } catch (IOException e) {

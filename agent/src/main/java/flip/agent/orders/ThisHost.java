@@ -94,6 +94,6 @@ public record ThisHost(Settings settings, Function<Program, Found> programs) {
     /** Keeps a configuration for that command. */
     void keepForUndo(long revision, String text) throws DataDirRefused {
         before(revision).write(OutputLines.printableJson(new ConfigEdit(text).text()));
-        SideFile.keepNewest(settings.dataDir(), "revision-*.json", MOST_UNDOS);
+        before(revision).keepNewest("revision-*.json", MOST_UNDOS);
     }
 }

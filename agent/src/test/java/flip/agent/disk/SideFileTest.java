@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,5 +28,20 @@ class SideFileTest {
         assertThatThrownBy(keys::makePrivate).isInstanceOf(DataDirRefused.class);
 
         assertThat(Files.getPosixFilePermissions(victim)).isEqualTo(mode);
+    }
+
+    @Test
+    void theLatestFileIsKeptAlthoughTheClockWasSetBack(@TempDir Path folder) throws IOException {
+        for (int days = 1; days <= 3; days++) {
+            Files.setLastModifiedTime(
+                    Files.createFile(folder.resolve("undo-" + days)),
+                    FileTime.from(Instant.now().plus(Duration.ofDays(days))));
+        }
+        SideFile latest = new SideFile(folder.resolve("undo-4"));
+        latest.write("text");
+
+        latest.keepNewest("undo-*", 2);
+
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("undo-3", "undo-4");
     }
 }
