@@ -39,16 +39,21 @@ public record SideFile(Path path) {
         }
     }
 
-    /** Takes all rights from other users. A file that was copied by hand may have any mode. */
-    public void makePrivate() throws DataDirRefused {
+    /**
+     * Takes all rights from other users, and returns whether they had any. A file that was copied
+     * by hand may have any mode.
+     */
+    public boolean makePrivate() throws DataDirRefused {
         Set<PosixFilePermission> mode = PosixFilePermissions.fromString(FileOps.PRIVATE);
         try {
             PosixFileAttributeView view =
                     Files.getFileAttributeView(
                             path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-            if (!mode.containsAll(view.readAttributes().permissions())) {
+            boolean isOpen = !mode.containsAll(view.readAttributes().permissions());
+            if (isOpen) {
                 view.setPermissions(mode);
             }
+            return isOpen;
         } catch (IOException e) {
             throw DataDirRefused.of("protect", path, e);
         }

@@ -78,7 +78,11 @@ public final class ClusterKeys {
         if (text.isEmpty()) {
             return;
         }
-        file.makePrivate();
+        if (file.makePrivate()) {
+            log.warn(
+                    "{} now has mode 600. If other users could read it before, replace the keys",
+                    file());
+        }
         isStored = true;
         // The parser's report of an error could quote a key, so it is not passed on.
         List<Json> items =

@@ -44,4 +44,15 @@ class SideFileTest {
 
         assertThat(folder.toFile().list()).containsExactlyInAnyOrder("undo-3", "undo-4");
     }
+
+    @Test
+    void anOpenFileIsMadePrivateAndReportedOnce(@TempDir Path folder) throws IOException {
+        SideFile keys =
+                new SideFile(
+                        Files.setAttribute(
+                                Files.createFile(folder.resolve("keys")), "unix:mode", 0644));
+
+        assertThat(keys.makePrivate()).isTrue();
+        assertThat(keys.makePrivate()).isFalse();
+    }
 }
