@@ -29,6 +29,8 @@ public final class ConfigurationFile {
     /** Largest file. What the servers agree on must be much smaller. */
     static final int LARGEST_BYTES = 4 * 1024 * 1024;
 
+    private static final String TOO_LARGE = "the file has more than " + LARGEST_BYTES + " bytes";
+
     private ConfigurationFile() {}
 
     /**
@@ -69,7 +71,7 @@ public final class ConfigurationFile {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = ByteStreams.limit(in, LARGEST_BYTES + 1L).readAllBytes();
             if (bytes.length > LARGEST_BYTES) {
-                throw new Unreadable("the file has more than " + LARGEST_BYTES + " bytes", "");
+                throw new Unreadable(TOO_LARGE, "");
             }
             String text =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -101,6 +103,9 @@ public final class ConfigurationFile {
      * @param strict true if keys without an effect are errors
      */
     public static ReadResult read(String text, Path file, LocalIdSource self, boolean strict) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > LARGEST_BYTES) {
+            return refused(file, TOO_LARGE, ""); // A command asks before it writes such a file.
+        }
         String withoutMark = text.startsWith("\ufeff") ? text.substring(1) : text;
         Problems problems = new Problems(file.toString(), withoutMark, strict);
         Optional<JsonFields> fields =

@@ -133,4 +133,13 @@ class HostSafetyTest {
         assertThat(read(text.replace('\'', '"').replace("K", key)).report())
                 .doesNotContain(key.substring(0, 8));
     }
+
+    /** `flip config --save` asks so. Indentation makes nested lists of the cluster much longer. */
+    @Test
+    void aTextIsRefusedIfItsFileWouldBeTooLarge() {
+        String largest = SAFE + " ".repeat(ConfigurationFile.LARGEST_BYTES - SAFE.length());
+
+        assertThat(read(largest)).isInstanceOf(ReadResult.Accepted.class);
+        assertThat(read(largest + " ").errors()).contains("has more than 4194304 bytes");
+    }
 }
