@@ -113,9 +113,9 @@ public record OfferedPrograms(ScriptsDirs dirs, ImmutableSortedSet<String> paths
                 .filter(path -> !dirs.offers(path) && !pathsIn(file).contains(path))
                 .map(
                         path ->
-                                "the cluster uses "
+                                "the cluster has used "
                                         + path
-                                        + ", which is not listed in \"programs\" on this host")
+                                        + ", which is not listed in \"programs\" on this host. It stays offered until the agent starts in a cluster that no longer uses it")
                 .toList();
     }
 
