@@ -78,7 +78,7 @@ final class Proposals {
                             OrderFailed.UNKNOWN,
                             "the change may be in force, or not: "
                                     + ended.reason()
-                                    + ". `flip config` and `flip status` tell, on a server with a quorum");
+                                    + ". `flip config` and `flip status` tell, on a server with a quorum. It may also come into force later, until another change is agreed");
         }
     }
 
