@@ -1,6 +1,8 @@
 package flip.agent.driver;
 
 import flip.agent.config.FileAccess;
+import flip.agent.disk.DataDirRefused;
+import flip.agent.disk.SideFile;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;
 import flip.agent.script.StartFailure;
@@ -92,19 +94,16 @@ final class DriverStarter {
             return elsewhere.get();
         }
         Path lock = dataDir.resolve(fileName(name));
+        requireOwn(lock);
         try {
             if (!Files.exists(lock)) {
                 Files.createFile(lock, OWNER_ONLY); // Whoever may read the file could lock it.
             }
-            if (Files.isReadable(lock)
-                    && Files.isRegularFile(lock, LinkOption.NOFOLLOW_LINKS)
-                    && FileAccess.of(lock).filter(FileAccess::isOpen).isEmpty()) {
+            if (Files.isReadable(lock) && Files.isRegularFile(lock, LinkOption.NOFOLLOW_LINKS)) {
+                makePrivate(lock);
                 return lock;
             }
-            log.warn(
-                    "driver {} cannot use its lock {}: that is no private file of this user. Remove it",
-                    name,
-                    lock);
+            log.warn("driver {} may not read its lock {}", name, lock);
         } catch (IOException e) {
             log.warn("driver {} cannot have its lock in {}: {}", name, dataDir, e.toString());
         }
@@ -112,6 +111,35 @@ final class DriverStarter {
         log.warn("driver {} has its lock in {} until this process ends", name, other);
         elsewhere = Optional.of(other);
         return other;
+    }
+
+    /**
+     * Refuses a lock of another user, who could hold it at any time. Root may release for the user
+     * who owns data_dir.
+     */
+    private void requireOwn(Path lock) throws IOException {
+        Optional<FileAccess> foreign =
+                FileAccess.of(lock, LinkOption.NOFOLLOW_LINKS)
+                        .filter(
+                                it ->
+                                        it.isForeign()
+                                                && !FileAccess.owner(dataDir)
+                                                        .equals(Optional.of(it.owner())));
+        if (foreign.isPresent()) {
+            throw new IOException("another user made " + foreign.get() + ": remove it");
+        }
+    }
+
+    /**
+     * A failure is no reason for another lock: a driver finds the remains of its predecessor by the
+     * path.
+     */
+    private void makePrivate(Path lock) {
+        try {
+            new SideFile(lock).makePrivate();
+        } catch (DataDirRefused e) {
+            log.warn("other users may be able to block driver {}: {}", name, e.getMessage());
+        }
     }
 
     /** Returns a file name that no other program has. It is no option, and no syntax of a shell. */

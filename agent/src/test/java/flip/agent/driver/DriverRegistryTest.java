@@ -4,6 +4,7 @@ import static flip.agent.driver.FakeDriver.PATIENCE;
 import static flip.systems.catalog.Verb.DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
 import flip.agent.admin.StatusReport.DriverReport;
@@ -190,15 +191,26 @@ class DriverRegistryTest {
         Files.delete(Path.of(fake.locks().get(0)));
     }
 
+    /** With another lock, the driver would not find what its predecessor has left. */
     @Test
-    void aLockThatOthersMayChangeIsNotUsed() throws IOException {
+    void anOpenLockIsMadePrivateAndKept() throws IOException {
         Path open = Files.createFile(folder.resolve("data/fake.lock"));
-        Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-rw-rw-"));
+        Files.setAttribute(open, "unix:mode", 0664);
 
         fake.alive("ip", "1");
 
-        assertThat(fake.locks()).hasSize(1).doesNotContain(open.toString());
-        Files.delete(Path.of(fake.locks().get(0)));
+        assertThat(fake.locks()).containsExactly(open.toString());
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(open)))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void aLockOfAnotherUserIsRefused() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        Files.setAttribute(Files.createFile(folder.resolve("data/fake.lock")), "unix:uid", 4242);
+
+        assertThat(FakeDriver.reason(fake.alive("ip", "1")))
+                .contains("another user made", "fake.lock");
     }
 
     /** Jobs inherit the folder, and some load code from there. Anybody may write to /tmp. */
