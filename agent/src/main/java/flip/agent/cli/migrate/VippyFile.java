@@ -28,8 +28,6 @@ final class VippyFile {
                             "flip logs to standard output, which systemd keeps; set \"log_level\"",
                     "plugins", "write \"health\" checks, a \"change\" script, or a plugin in Java");
 
-    private static final int SHORTEST_KEY = 16;
-
     private VippyFile() {}
 
     /**
@@ -40,8 +38,10 @@ final class VippyFile {
     static void translate(String text, Translation to) {
         String where = "the file";
         try {
-            JsonObject file = JsonParser.parseString(text).getAsJsonObject();
-            if (!file.has("vips") || !file.has("nodes")) {
+            // The parser's own report of a wrong type would quote the file, with its secret.
+            if (!(JsonParser.parseString(text) instanceof JsonObject file)
+                    || !file.has("vips")
+                    || !file.has("nodes")) {
                 throw new IllegalArgumentException("it lacks \"vips\" or \"nodes\"");
             }
             for (String key : file.keySet()) {
@@ -63,13 +63,7 @@ final class VippyFile {
     private static void translate(String key, JsonObject file, Translation to) {
         JsonElement value = file.get(key);
         switch (key) {
-            case "secret" -> {
-                if (value.getAsString().length() >= SHORTEST_KEY) {
-                    to.put("key", value);
-                } else {
-                    to.note(key, "it is too short, so the file has a new \"key\"");
-                }
-            }
+            case "secret" -> to.note(key, "the file has a new \"key\", which nobody can guess");
             case "version" -> to.put(key, Translation.number(key, value.getAsString()));
             case "mature" -> to.put(key, Translation.millis(value.getAsString()));
             case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));

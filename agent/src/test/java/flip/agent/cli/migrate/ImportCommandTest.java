@@ -114,7 +114,6 @@ class ImportCommandTest {
                         "logging: flip logs");
         assertThat(Files.readString(result()).replace("\"", ""))
                 .contains(
-                        "key: knsdfkjnsdfkjnweroib0u3",
                         "version: 5",
                         "gossip_interval: 500",
                         "mature: 5000",
@@ -159,5 +158,23 @@ class ImportCommandTest {
         """)
     void aBrokenFileIsRefused(String program, String text, String words) throws IOException {
         assertThat(said(program, text, "--unsafe")).contains(words, "no file is written");
+    }
+
+    @Test
+    void theSecretOfVippyIsNeitherKeptNorShown() throws IOException {
+        String old =
+                """
+            {"secret": "a long secret of vippy", "nodes": ["a", "b", "c"], "vips": []}
+            """;
+
+        assertThat(said("vippy", "[" + old + "]")).contains("lacks").doesNotContain("long secret");
+        assertThat(
+                        said(
+                                "vippy",
+                                old.replace(
+                                        "[]",
+                                        "[[{\"ip\": \"192.0.2.50\", \"interface\": \"eth0\"}]]")))
+                .contains("has a new");
+        assertThat(result()).content().doesNotContain("long secret");
     }
 }
