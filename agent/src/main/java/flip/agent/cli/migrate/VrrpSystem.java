@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import flip.agent.config.AddressConfig;
+import flip.agent.host.ShellWords;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -209,7 +210,7 @@ final class VrrpSystem {
                     "change",
                     shell(
                             "[ \"$FLIP_DATUM\" = "
-                                    + first
+                                    + ShellWords.quoted(first)
                                     + " ] || exit 0; case $FLIP_OWNER in \"$FLIP_SERVER\") "
                                     + master
                                     + ";; *) "
@@ -227,7 +228,15 @@ final class VrrpSystem {
             String kind = block.name().equals("vrrp_instance") ? " INSTANCE " : " GROUP ";
             block.get("notify_" + Ascii.toLowerCase(state)).ifPresent(commands::add);
             block.get("notify")
-                    .ifPresent(it -> commands.add(it + kind + block.value() + " " + state + " 0"));
+                    .ifPresent(
+                            it ->
+                                    commands.add(
+                                            it
+                                                    + kind
+                                                    + ShellWords.quoted(block.value())
+                                                    + " "
+                                                    + state
+                                                    + " 0"));
         }
         return String.join("; ", commands);
     }

@@ -177,4 +177,15 @@ class ImportCommandTest {
                 .contains("has a new");
         assertThat(result()).content().doesNotContain("long secret");
     }
+
+    @Test
+    void theNameOfAnInstanceIsNoSyntaxOfTheShell() throws IOException {
+        String odd =
+                ROUTER.replace("vrrp_instance web", "vrrp_instance \"x;id\"")
+                        .replace("nopreempt", "notify /bin/true");
+
+        said("keepalived", odd, "--unsafe");
+
+        assertThat(result()).content().contains("/bin/true INSTANCE 'x;id' MASTER");
+    }
 }
