@@ -96,6 +96,7 @@ final class RecoverCommand implements Callable<Integer> {
                 "You say that these voters are lost for good: " + all + ".",
                 "The remaining voters will form a new cluster. flip cannot check that the lost ones are gone.",
                 "If one of them still runs, or starts again, one address can be on two servers.",
+                "If it reaches the new cluster, it joins that, and takes its configuration. Never let a drill meet production.",
                 "Before you go on:",
                 "  - Switch the lost servers off, or cut them off for good. They must not start by themselves.",
                 "  - Empty their data_dir before an agent runs there again. They then join as new servers.",
