@@ -1,5 +1,6 @@
 package flip.agent;
 
+import com.google.common.collect.ImmutableList;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.net.KeyRing;
 import flip.agent.net.OpenResult;
@@ -223,7 +224,9 @@ final class WarmUpCluster {
         }
 
         void check(Fitness fitness) {
-            happens(new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up"));
+            Event.Checked finding =
+                    new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up");
+            happens(new Event.CheckedTogether(ImmutableList.of(finding)));
             await(() -> node.orElseThrow().view().fitness(id, "s") == fitness);
         }
 

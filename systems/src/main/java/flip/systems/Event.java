@@ -1,5 +1,6 @@
 package flip.systems;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
@@ -38,6 +39,12 @@ public sealed interface Event {
      * The checks of this host have another result for a system. The reason is empty if it is fit.
      */
     record Checked(String system, Fitness fitness, String reason) implements Event {}
+
+    /**
+     * Checks have other results for several systems. The node checks what to do next only once for
+     * all of them.
+     */
+    record CheckedTogether(ImmutableList<Checked> findings) implements Event {}
 
     /** A held datum does not work: its job has ended, or its check has failed. */
     record Failed(String system, String datum, String reason) implements Event {}

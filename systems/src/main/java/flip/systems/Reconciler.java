@@ -165,6 +165,8 @@ final class Reconciler {
         } else if (event instanceof Event.Checked checked) {
             wantedExclusions.fitness(checked.system()).checked(checked.fitness(), checked.reason());
             trigger.change();
+        } else if (event instanceof Event.CheckedTogether together) {
+            together.findings().forEach(finding -> reported(now, finding));
         } else if (event instanceof Event.Fenced fenced) {
             fences.succeeded(fenced.fence());
             trigger.change();

@@ -2,6 +2,7 @@ package flip.agent.dump;
 
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
@@ -162,6 +163,8 @@ final class LineWords {
         }
         if (kind == ImmutableSortedMap.class) {
             return ImmutableSortedMap.copyOf(all);
+        } else if (kind == ImmutableList.class) {
+            return ImmutableList.copyOf(all.keySet());
         }
         return kind == Optional.class
                 ? all.keySet().stream().findFirst()

@@ -33,9 +33,11 @@ public final class HealthChecks {
     private boolean begun;
     private Revision revision = Revision.FIRST;
     private final NodeAccess node;
+    private final UntoldFindings untold;
 
     public HealthChecks(NodeAccess node) {
         this.node = node;
+        this.untold = new UntoldFindings(node::after, node::tell);
     }
 
     /** Starts the checks of a catalog, and ends all others. Unchanged ones go on. */
@@ -66,6 +68,7 @@ public final class HealthChecks {
             https.stop();
         }
         begun = true;
+        untold.tell(); // At once: no datum may come to a server that is not checked yet.
     }
 
     private Future<?> start(Key key) {
@@ -138,7 +141,7 @@ public final class HealthChecks {
     private SystemHealth of(String system) {
         return systems.computeIfAbsent(
                 system,
-                it -> new SystemHealth(system, node::execute, node::tell, () -> isOwner(system)));
+                it -> new SystemHealth(system, node::execute, untold::add, () -> isOwner(system)));
     }
 
     private boolean isOwner(String system) {

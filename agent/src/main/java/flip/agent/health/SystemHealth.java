@@ -36,10 +36,11 @@ final class SystemHealth {
     private boolean hasFailed;
     private final String system;
     private final Executor loop;
-    private final Consumer<Event> node;
+    private final Consumer<Event.Checked> node;
     private final BooleanSupplier isOwner;
 
-    SystemHealth(String system, Executor loop, Consumer<Event> node, BooleanSupplier isOwner) {
+    SystemHealth(
+            String system, Executor loop, Consumer<Event.Checked> node, BooleanSupplier isOwner) {
         this.system = system;
         this.loop = loop;
         this.node = node;

@@ -3,6 +3,7 @@ package flip.agent.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.AgreedCatalogReader;
@@ -184,6 +185,8 @@ class ReplayTest {
                 List.of(
                         new Event.Ticked(),
                         new Event.Persisted(7),
+                        new Event.CheckedTogether(
+                                ImmutableList.of(new Event.Checked("ip", Fitness.UNFIT, text))),
                         new Event.RunsEnded(8, new RunOutcome.Succeeded(Duration.ofMillis(3))),
                         new Event.RunsEnded(
                                 ImmutableSortedMap.of(
