@@ -169,7 +169,10 @@ final class MessageReceiver {
         // echoes.
         Moment sentAt = self.sequenceNumbers().sentAt(header.echo());
         memberIdentity.reached(sentAt, header.incarnation() > 0);
-        member.probe().answered(sentAt);
+        if (message.body() instanceof Message.Ack) {
+            // Any message echoes the ping, but only its ack carries the grant.
+            member.probe().answered(sentAt);
+        }
         member.answered(now, direct);
         requestNews(now, member, header, effects);
         return Freshness.FRESH;

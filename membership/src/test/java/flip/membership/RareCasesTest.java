@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Rare cases. Each of them once stopped, delayed or flooded a cluster. */
@@ -52,6 +54,28 @@ final class RareCasesTest {
         assertThat(untilDown(cluster, "b", "a"))
                 .as(String.join("\n", cluster.notices()))
                 .isLessThan(Duration.ofMillis(210));
+    }
+
+    /** The next ping of the voter echoes the ping, but only an ack carries a grant. */
+    @Test
+    void aLostAckIsAskedForAgainBeforeTheLeaseEnds() {
+        Timing usual =
+                new Timing(
+                        SECOND, Duration.ofMillis(1500), Duration.ofMillis(375), Duration.ZERO, 3);
+        Conversation cluster = new Conversation(usual, Rules.ALL, "a", "b", "c");
+        cluster.start("a").runFor(Duration.ofMillis(1)); // So b and c ping just after a.
+        cluster.start("b", "c").runFor(SECOND.multipliedBy(5));
+        Set<String> lost = new TreeSet<>();
+
+        cluster.lose(
+                it ->
+                        it.to().equals("a")
+                                && it.body() instanceof Message.Ack
+                                && lost.add(it.from()));
+        cluster.runFor(SECOND.multipliedBy(3));
+
+        assertThat(lost).containsExactly("b", "c");
+        assertThat(cluster.noticesWith("no lease")).isEmpty();
     }
 
     @Test
