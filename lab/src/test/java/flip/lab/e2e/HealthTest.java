@@ -157,7 +157,7 @@ class HealthTest {
         scene.documented(Timings.DOCUMENTED)
                 .with(
                         "ip",
-                        "{'health': [{'command': '/usr/bin/yes y', 'timeout': 100, 'then': 'avoid'}]}");
+                        "{'health': [{'command': '/usr/bin/yes y', 'timeout': 1000, 'then': 'avoid'}]}");
 
         scene.agents().startAll();
 
