@@ -68,6 +68,8 @@ final class EndedRuns {
         ImmutableSortedMap<Long, RunOutcome> taken = ImmutableSortedMap.copyOf(ended);
         ended.keySet().removeAll(taken.keySet());
         active -= taken.size();
-        node.accept(taken);
+        if (!taken.isEmpty()) {
+            node.accept(taken);
+        }
     }
 }

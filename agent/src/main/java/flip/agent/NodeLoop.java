@@ -59,6 +59,8 @@ final class NodeLoop implements World {
     private final Hooks hooks;
     private final MoveLog moves;
     private final KeyMessages keyMessages;
+    private final EndedRuns endedRuns;
+    private final Inbox inbox;
     private final NodeTimer timer;
     private final ClockWatch clockWatch;
     private final World recorded;
@@ -77,8 +79,6 @@ final class NodeLoop implements World {
     /** Time left of the lease, as of the last step; for the threads of scripts. */
     private volatile Supplier<Duration> leaseLeft = () -> Duration.ZERO;
 
-    private final EndedRuns endedRuns;
-
     // Calls of one step that wait until the disk and the scripts have started.
     private final List<Runnable> unsent = new ArrayList<>();
     private final List<Notice> untold = new ArrayList<>();
@@ -95,6 +95,7 @@ final class NodeLoop implements World {
         this.loop = loop;
         this.timer = new NodeTimer(loop, clock, () -> guarded(this::tick));
         this.endedRuns = new EndedRuns(loop, ended -> guarded(() -> runsEnded(ended)));
+        this.inbox = new Inbox(loop, endedRuns, event -> guarded(() -> pass(event)));
         this.clock = clock;
         this.catalog = settings.catalog();
         this.addresses = addresses;
@@ -141,7 +142,7 @@ final class NodeLoop implements World {
 
     /** Passes an event to the node. Any thread may call this. */
     void tell(Event event) {
-        execute(() -> happened(event));
+        inbox.add(event);
     }
 
     /** Runs a task on the event loop. Any thread may call this. */
@@ -232,16 +233,15 @@ final class NodeLoop implements World {
         return disk;
     }
 
-    /**
-     * Passes an event to the node. Returns false when there is no running node. Only on the event
-     * loop.
-     */
+    /** Passes an event to the node. Returns false if none runs. Only on the event loop. */
     boolean happened(Event event) {
+        inbox.passReports(); // First: no datum may come to a server that is not checked yet.
+        return pass(event);
+    }
+
+    private boolean pass(Event event) {
         if (over || endpoint.isEmpty()) {
             return false;
-        }
-        if (event instanceof Event.Failed) {
-            endedRuns.pass(); // A job may end before the node has heard of its start.
         }
         compareClocks(); // Before each use of a lease.
         step(event);
@@ -430,6 +430,6 @@ final class NodeLoop implements World {
         }
         runOutcomes.forEach(watchAdapter::ended);
         runOutcomes.forEach(hooks::ended);
-        happened(new Event.RunsEnded(runOutcomes));
+        pass(new Event.RunsEnded(runOutcomes));
     }
 }

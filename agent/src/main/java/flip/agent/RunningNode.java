@@ -133,7 +133,7 @@ final class RunningNode implements AutoCloseable {
                 found.present().stream()
                         .filter(node.node()::isStranded)
                         .collect(ImmutableSet.toImmutableSet());
-        now.forEach(name -> node.happened(new Event.Found(name.system(), name.datum())));
+        now.forEach(name -> node.tell(new Event.Found(name.system(), name.datum())));
         returning = Sets.intersection(misplaced, now).immutableCopy();
         misplaced = now;
         node.health().looked(found.lacking());
@@ -146,7 +146,7 @@ final class RunningNode implements AutoCloseable {
         gone = absent.stream().filter(node.watch()::holds).collect(ImmutableSet.toImmutableSet());
         for (DatumName name : Sets.intersection(before, gone)) {
             removedNanos.put(name, System.nanoTime());
-            node.happened(new Event.Lost(name.system(), name.datum(), "it is not on this host"));
+            node.tell(new Event.Lost(name.system(), name.datum(), "it is not on this host"));
         }
         removedNanos.values().removeIf(at -> System.nanoTime() - at > REMEMBERED.toNanos());
     }

@@ -226,7 +226,7 @@ final class WarmUpCluster {
         void check(Fitness fitness) {
             Event.Checked finding =
                     new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up");
-            happens(new Event.CheckedTogether(ImmutableList.of(finding)));
+            happens(new Event.Reported(ImmutableList.of(finding)));
             await(() -> node.orElseThrow().view().fitness(id, "s") == fitness);
         }
 

@@ -74,6 +74,10 @@ final class OneNode {
         return agreed;
     }
 
+    StepRecorder stepRecorder() {
+        return stepRecorder;
+    }
+
     AgentAdminSource overview() throws IOException {
         return new AgentAdminSource(link, desk(settings(1)), stepRecorder, List.of(), List::of);
     }

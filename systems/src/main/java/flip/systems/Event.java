@@ -26,28 +26,28 @@ public sealed interface Event {
         }
     }
 
+    /** News from this host about one datum or system. Thousands may come at once. */
+    sealed interface Report extends Event {}
+
+    /** Reports have come, in this order. The node checks what to do next only once for all. */
+    record Reported(ImmutableList<Report> reports) implements Event {}
+
     /**
      * A datum may be gone from this server: its driver ended, released it, or says that somebody
      * took it away.
      */
-    record Lost(String system, String datum, String reason) implements Event {}
+    record Lost(String system, String datum, String reason) implements Report {}
 
     /** A datum is on this host, and may belong to another server. Somebody else put it here. */
-    record Found(String system, String datum) implements Event {}
+    record Found(String system, String datum) implements Report {}
 
     /**
      * The checks of this host have another result for a system. The reason is empty if it is fit.
      */
-    record Checked(String system, Fitness fitness, String reason) implements Event {}
-
-    /**
-     * Checks have other results for several systems. The node checks what to do next only once for
-     * all of them.
-     */
-    record CheckedTogether(ImmutableList<Checked> findings) implements Event {}
+    record Checked(String system, Fitness fitness, String reason) implements Report {}
 
     /** A held datum does not work: its job has ended, or its check has failed. */
-    record Failed(String system, String datum, String reason) implements Event {}
+    record Failed(String system, String datum, String reason) implements Report {}
 
     /** One of {@link Node#dueFences} has succeeded. */
     record Fenced(Fence fence) implements Event {}
@@ -60,7 +60,7 @@ public sealed interface Event {
      *
      * @param rival that host, as far as it is known, so that an operator can find it
      */
-    record Contested(String system, String datum, String rival) implements Event {}
+    record Contested(String system, String datum, String rival) implements Report {}
 
     /** A process of the driver is ready, and can keep a last will. */
     record DriverReady(String driver) implements Event {}

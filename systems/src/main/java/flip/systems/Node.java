@@ -133,14 +133,12 @@ public final class Node {
         } else if (event instanceof Event.RunsEnded runs) {
             runs.runOutcomes()
                     .forEach((run, runOutcome) -> reconciler.runEnded(now, run, runOutcome));
+        } else if (event instanceof Event.Reported reported) {
+            reported.reports().forEach(each -> happened(now, each, world));
         } else if (event instanceof Event.ContactsFound contacts) {
             effects.addAll(membership.share(now, contacts.text()));
         } else if (event instanceof Event.Contested contested) {
-            reconciler.contested(
-                    now,
-                    new DatumName(contested.system(), contested.datum()),
-                    contested.rival(),
-                    snapshot(now));
+            reconciler.contested(now, contested, snapshot(now));
         } else if (event instanceof Event.DriverReady ready) {
             reconciler.lastWill().ready(ready.driver());
         } else if (event instanceof Event.DriverEnded gone

@@ -165,8 +165,6 @@ final class Reconciler {
         } else if (event instanceof Event.Checked checked) {
             wantedExclusions.fitness(checked.system()).checked(checked.fitness(), checked.reason());
             trigger.change();
-        } else if (event instanceof Event.CheckedTogether together) {
-            together.findings().forEach(finding -> reported(now, finding));
         } else if (event instanceof Event.Fenced fenced) {
             fences.succeeded(fenced.fence());
             trigger.change();
@@ -183,7 +181,8 @@ final class Reconciler {
     }
 
     /** Takes the claim of a rival to a datum. */
-    void contested(Moment now, DatumName name, String rival, MembershipSnapshot snapshot) {
+    void contested(Moment now, Event.Contested claim, MembershipSnapshot snapshot) {
+        DatumName name = new DatumName(claim.system(), claim.datum());
         Optional<Holding> holding =
                 holdings.find(name).filter(found -> found.state() == HoldingState.ALIVE);
         if (holding.isEmpty()) {
@@ -193,7 +192,7 @@ final class Reconciler {
         boolean leased = snapshot.isLeased(now);
         // A replicated datum is on every server, so another holder is no rival.
         if (spec.kind() != SystemSpec.Kind.REPLICATE
-                && conflictResolver.resolve(now, name, spec.conflict(), rival, leased)) {
+                && conflictResolver.resolve(now, name, spec.conflict(), claim.rival(), leased)) {
             holdings.release(now, holding.get());
             // A rival that took a part of a group takes the rest, too.
             desiredState.plan().find(name).ifPresent(placed -> releaser.release(now, placed));

@@ -253,7 +253,7 @@ final class Stage {
 
     /** Has a rival claim a datum. */
     List<String> hears(String rival, String datum) {
-        reconciler.contested(now, new DatumName("ip", datum), rival, snapshot());
+        reconciler.contested(now, new Event.Contested("ip", datum, rival), snapshot());
         return reconcile();
     }
 

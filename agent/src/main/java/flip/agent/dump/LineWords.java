@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Words of one line of a dump, with a blank between them. A record is its name and its components,
@@ -134,13 +135,19 @@ final class LineWords {
             return URLDecoder.decode(word, StandardCharsets.UTF_8);
         }
         Class<?> kind = (Class<?>) type;
-        for (Class<?> each :
-                kind.isSealed() ? kind.getPermittedSubclasses() : new Class<?>[] {kind}) {
+        for (Class<?> each : records(kind).toList()) {
             if (name(each).equals(word)) {
                 return record(each);
             }
         }
         throw new IllegalArgumentException("unknown " + name(kind) + " " + word);
+    }
+
+    /** Returns all records that a value of this type can be. */
+    static Stream<Class<?>> records(Class<?> kind) {
+        return kind.isSealed()
+                ? Stream.of(kind.getPermittedSubclasses()).flatMap(LineWords::records)
+                : Stream.of(kind);
     }
 
     private Object record(Class<?> kind) throws WireException, ReflectiveOperationException {
@@ -156,18 +163,20 @@ final class LineWords {
 
     private Object all(Class<?> kind, Type[] of)
             throws WireException, ReflectiveOperationException {
-        Map<Object, Object> all = new LinkedHashMap<>();
+        List<Object> all = new ArrayList<>();
+        Map<Object, Object> values = new LinkedHashMap<>();
         for (long left = next(Long.class); left > 0; left--) {
             Object key = next(of[0]);
-            all.put(key, of.length > 1 ? next(of[1]) : key);
+            all.add(key);
+            if (of.length > 1) {
+                values.put(key, next(of[1]));
+            }
         }
         if (kind == ImmutableSortedMap.class) {
-            return ImmutableSortedMap.copyOf(all);
+            return ImmutableSortedMap.copyOf(values);
         } else if (kind == ImmutableList.class) {
-            return ImmutableList.copyOf(all.keySet());
+            return ImmutableList.copyOf(all);
         }
-        return kind == Optional.class
-                ? all.keySet().stream().findFirst()
-                : ImmutableSortedSet.copyOf(all.keySet());
+        return kind == Optional.class ? all.stream().findFirst() : ImmutableSortedSet.copyOf(all);
     }
 }

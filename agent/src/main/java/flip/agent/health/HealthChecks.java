@@ -33,11 +33,9 @@ public final class HealthChecks {
     private boolean begun;
     private Revision revision = Revision.FIRST;
     private final NodeAccess node;
-    private final UntoldFindings untold;
 
     public HealthChecks(NodeAccess node) {
         this.node = node;
-        this.untold = new UntoldFindings(node::after, node::tell);
     }
 
     /** Starts the checks of a catalog, and ends all others. Unchanged ones go on. */
@@ -68,7 +66,6 @@ public final class HealthChecks {
             https.stop();
         }
         begun = true;
-        untold.tell(); // At once: no datum may come to a server that is not checked yet.
     }
 
     private Future<?> start(Key key) {
@@ -141,7 +138,7 @@ public final class HealthChecks {
     private SystemHealth of(String system) {
         return systems.computeIfAbsent(
                 system,
-                it -> new SystemHealth(system, node::execute, untold::add, () -> isOwner(system)));
+                it -> new SystemHealth(system, node::execute, node::tell, () -> isOwner(system)));
     }
 
     private boolean isOwner(String system) {

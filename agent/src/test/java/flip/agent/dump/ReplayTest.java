@@ -185,8 +185,11 @@ class ReplayTest {
                 List.of(
                         new Event.Ticked(),
                         new Event.Persisted(7),
-                        new Event.CheckedTogether(
-                                ImmutableList.of(new Event.Checked("ip", Fitness.UNFIT, text))),
+                        new Event.Reported(
+                                ImmutableList.of(
+                                        new Event.Checked("ip", Fitness.UNFIT, text),
+                                        new Event.Checked("ip", Fitness.FIT, ""),
+                                        new Event.Checked("ip", Fitness.UNFIT, text))),
                         new Event.RunsEnded(8, new RunOutcome.Succeeded(Duration.ofMillis(3))),
                         new Event.RunsEnded(
                                 ImmutableSortedMap.of(
@@ -227,7 +230,7 @@ class ReplayTest {
         kinds.add("Received"); // Of a cluster, elsewhere.
         assertThat(kinds)
                 .isEqualTo(
-                        Arrays.stream(Event.class.getPermittedSubclasses())
+                        LineWords.records(Event.class)
                                 .map(Class::getSimpleName)
                                 .collect(Collectors.toCollection(TreeSet::new)));
     }
