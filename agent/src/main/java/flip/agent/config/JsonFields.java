@@ -157,10 +157,9 @@ final class JsonFields {
         Optional<Json> value = object.find(key);
         Optional<T> read = value.flatMap(type);
         if (value.isPresent() && read.isEmpty()) {
-            refuse(
-                    key,
-                    key + " must be " + right + ", not " + ProblemText.shown(value.get()),
-                    remedy);
+            boolean isSecret = key.equals("key") || key.equals("keys");
+            String found = isSecret ? "" : ", not " + ProblemText.shown(value.get());
+            refuse(key, key + " must be " + right + found, remedy);
         }
         return read;
     }

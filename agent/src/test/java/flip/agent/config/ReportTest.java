@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reports of files with errors, word for word. Beside each bad file is its report. */
 class ReportTest {
@@ -150,6 +151,8 @@ class ReportTest {
             "{\"key\": \"hunter2\", \"colour\": 1}",
             "{\"keys\": [\"abc\", \"hunter2\"], \"colour\": 1}",
             "{\"kye\": \"hunter2\"}",
+            "{\"keys\": \"hunter2\"}",
+            "{\"key\": hunter2\"}",
             "{key: 'hunter2'}",
             "{\"key\": 'hunter2', }",
             "{\"key\": \"hunter2",
@@ -162,6 +165,34 @@ class ReportTest {
 
             assertThat(readResult.report()).contains(" | ").doesNotContain("hunter2");
             assertThat(readResult.toString()).doesNotContain("hunter2");
+        }
+    }
+
+    @Test
+    void aKeyOfDigitsIsNotShown() {
+        assertThat(Fixtures.read("{\"key\": 9081726354}", new LocalIdSource.Anyone()).report())
+                .contains("key must be a string")
+                .doesNotContain("9081726354");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[KEY]", " KEY", "KEY, KEY", "KEYKEY", "the-old-one-KEY"})
+    void noPartOfAMisplacedKeyIsShown(String spelling) {
+        String key = "q3Zr8-LmX0vTn_5aYw2KdHs7pBe9UcJf1gRi4oNx6tE";
+        String value = spelling.replace("KEY", key);
+
+        for (String member :
+                List.of(
+                        "\"keys\": \"KEY\"",
+                        "\"key_file\": \"KEY\"",
+                        "\"guard\": \"KEY\"",
+                        "\"bind\": \"KEY\"",
+                        "\"KEY\": 1",
+                        "\"KEY\", ")) {
+            String text = "{" + member.replace("KEY", value) + "}";
+            assertThat(Fixtures.read(text, new LocalIdSource.Anyone()).report())
+                    .contains("***")
+                    .doesNotContain(key.substring(0, 8), key.substring(35));
         }
     }
 

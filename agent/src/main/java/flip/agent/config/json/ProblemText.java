@@ -14,7 +14,9 @@ public final class ProblemText {
         return value instanceof Json.Text text ? quoted(text.value()) : value.kind();
     }
 
-    public static String quoted(String text) {
+    /** Quotes the beginning of a text. Keys are hidden first: a part of one is not recognised. */
+    public static String quoted(String whole) {
+        String text = SecretMask.without(whole);
         return "\"" + (text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text) + "\"";
     }
 

@@ -15,11 +15,14 @@ final class SecretMask {
                     "(?i)(?:key|kye|kee|secret|passw)(?!_file)[\\w-]{0,20}[\"']?\\s{0,100}:\\s{0,100}");
 
     /**
-     * A key as {@code flip keygen} prints it. A typing error may put one anywhere, with a few
-     * characters more or less.
+     * A key as {@code flip keygen} prints it. A typing error may put one anywhere, drop a few
+     * characters, or join it to another word.
      */
     private static final Pattern GENERATED =
-            Pattern.compile("(?<![\\w-])(?=[\\w-]{0,42}[A-Z])[\\w-]{40,46}(?![\\w-])");
+            Pattern.compile("(?<![\\w-])(?=[a-z\\d_-]*+[A-Z])[\\w-]{40,}");
+
+    /** A value without its first quote. */
+    private static final Pattern BARE = Pattern.compile("[^\"'{,}\\r\\n]{1,200}");
 
     /** What follows the end of a text. A quote before anything else is a stray one within it. */
     private static final Pattern AFTER_TEXT = Pattern.compile("[ \\t]{0,100}(?:[,}\\]\\r\\n]|$)");
@@ -34,10 +37,13 @@ final class SecretMask {
     static BitSet in(String text) {
         BitSet hidden = new BitSet();
         Matcher matcher = SECRET.matcher(text);
+        Matcher bare = BARE.matcher(text);
         while (matcher.find()) {
             int start = matcher.end();
             if (start < text.length() && text.charAt(start) == '[') {
                 hideAll(text, start, hidden);
+            } else if (bare.region(start, text.length()).lookingAt()) {
+                hidden.set(start, bare.end());
             } else {
                 hideOne(text, start, hidden);
             }

@@ -29,9 +29,9 @@ public record SourcePosition(int line, int column, String path)
         if (path.endsWith(MORE)) {
             return path;
         }
+        String masked = SecretMask.without(key);
         String shown =
-                SecretMask.without(
-                        key.length() > LONGEST_KEY ? key.substring(0, LONGEST_KEY) + MORE : key);
+                masked.length() > LONGEST_KEY ? masked.substring(0, LONGEST_KEY) + MORE : masked;
         return bounded(
                 PLAIN.matcher(shown).matches()
                         ? path + "." + shown
