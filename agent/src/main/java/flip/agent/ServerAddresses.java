@@ -259,7 +259,8 @@ final class ServerAddresses implements AutoCloseable {
     }
 
     private static boolean isAddress(Server server) {
-        return InetAddresses.isInetAddress(server.host());
+        // An address with a zone is looked up like a name: its interface may come and go.
+        return InetAddresses.isInetAddress(server.host()) && !server.host().contains("%");
     }
 
     private static ThreadPoolExecutor pool() {

@@ -92,7 +92,7 @@ final class AddressSystems {
                     .ifPresent(
                             ip ->
                                     uses.put(
-                                            InetAddresses.forString(ip),
+                                            HostSyntax.address(ip),
                                             new Use(
                                                     "the ip of server " + server.key(),
                                                     server.position(),
@@ -222,7 +222,7 @@ final class AddressSystems {
                             + " else.");
             return;
         }
-        InetAddress address = InetAddresses.forString(written);
+        InetAddress address = HostSyntax.address(written);
         checkPrefix(
                 datum,
                 address,
@@ -250,7 +250,7 @@ final class AddressSystems {
     private static boolean isAddress(String text) {
         return InetAddresses.isInetAddress(text)
                 && text.indexOf('%') < 0
-                && (text.indexOf(':') < 0 || InetAddresses.forString(text) instanceof Inet6Address);
+                && (text.indexOf(':') < 0 || HostSyntax.address(text) instanceof Inet6Address);
     }
 
     private void checkPrefix(Json.Text datum, InetAddress address, Set<String> prefixes) {

@@ -17,7 +17,7 @@ public final class HostAddress {
             return false;
         }
         try {
-            return NetworkInterface.getByInetAddress(InetAddresses.forString(address)) != null;
+            return NetworkInterface.getByInetAddress(HostSyntax.address(address)) != null;
         } catch (SocketException e) {
             return false; // Without a list of interfaces, an operator has to name the server.
         }

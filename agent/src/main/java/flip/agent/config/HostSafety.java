@@ -115,7 +115,7 @@ final class HostSafety {
 
     private static boolean isLoopback(String host) {
         return InetAddresses.isInetAddress(host)
-                ? InetAddresses.forString(host).isLoopbackAddress()
+                ? HostSyntax.address(host).isLoopbackAddress()
                 : host.equals("localhost");
     }
 }

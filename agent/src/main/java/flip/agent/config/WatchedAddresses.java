@@ -65,7 +65,7 @@ public final class WatchedAddresses {
             for (Datum datum : data(spec)) {
                 if (isByTool(spec) && is(spec, datum)) {
                     String place = String.valueOf(datum.environment().get(INTERFACE));
-                    InetAddress address = InetAddresses.forString(address(datum.id()));
+                    InetAddress address = HostSyntax.address(address(datum.id()));
                     DatumName name = new DatumName(spec.name(), datum.id());
                     boolean routed = datum.environment().containsKey(ROUTES);
                     all.add(new Watched(name, place, address, ours, routed));
@@ -106,7 +106,7 @@ public final class WatchedAddresses {
     public static ImmutableSet<InetAddress> of(SystemSpec spec) {
         return data(spec).stream()
                 .filter(datum -> is(spec, datum))
-                .map(datum -> InetAddresses.forString(address(datum.id())))
+                .map(datum -> HostSyntax.address(address(datum.id())))
                 .collect(ImmutableSet.toImmutableSet());
     }
 
