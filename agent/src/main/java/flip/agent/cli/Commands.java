@@ -2,6 +2,7 @@ package flip.agent.cli;
 
 import static java.util.Comparator.comparingInt;
 
+import com.google.common.base.Throwables;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.PrintableWriter;
@@ -12,6 +13,7 @@ import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
 import flip.agent.cli.orders.OrderCommands;
 import flip.agent.config.FlipVersion;
+import flip.agent.script.OutputLines;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -156,13 +158,15 @@ public final class Commands implements Runnable {
         return ExitCode.USAGE;
     }
 
-    private static int failed(Exception failure, PrintWriter err) throws Exception {
+    private static int failed(Exception failure, PrintWriter err) {
         if (failure instanceof CommandFailed told) {
             String.valueOf(told.getMessage()).lines().forEach(line -> err.println("flip: " + line));
             err.flush();
             return told.exitCode();
         }
-        throw failure; // A fault in flip: Main prints it with its stack trace.
+        // A fault in flip. Its message may quote a hostile file.
+        err.print(OutputLines.printableJson(Throwables.getStackTraceAsString(failure)));
+        return ExitCode.FAILED;
     }
 
     /** The character set of the terminal, which has only ASCII in a POSIX locale. */

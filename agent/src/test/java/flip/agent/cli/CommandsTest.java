@@ -52,6 +52,24 @@ class CommandsTest {
     }
 
     @Test
+    void aStackTraceCannotClearTheTerminal() {
+        StringWriter printed = new StringWriter();
+        PrintWriter both = new PrintWriter(printed);
+
+        int code =
+                Commands.run(
+                        new String[] {"agent"},
+                        (config, id) -> {
+                            throw new IllegalStateException("\u001b[H\u001b[J");
+                        },
+                        both,
+                        both);
+
+        assertThat(code).isEqualTo(ExitCode.FAILED);
+        assertThat(printed.toString()).contains("IllegalStateException").doesNotContain("\u001b");
+    }
+
+    @Test
     void withoutACommandFlipShowsItsHelp() {
         Ended ended = flip();
 
