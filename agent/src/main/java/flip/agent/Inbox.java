@@ -10,9 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Passes events to the node in their order, and joins the reports of one turn of the event loop.
- * With a step for each, thousands would delay the pings, and the release at the end of a lease
- * (I3).
+ * Passes events to the node, and joins the reports of one turn of the event loop. With a step for
+ * each, thousands would delay the pings, and the release at the end of a lease (I3).
  */
 final class Inbox {
     private final EventLoop loop;
@@ -30,13 +29,17 @@ final class Inbox {
 
     /** Takes an event. Any thread may call this. */
     void add(Event event) {
-        loop.execute(() -> arrived(event));
+        if (event instanceof Event.Checked && loop.inEventLoop()) {
+            arrived(event); // The very next packet could bring data to an unfit server.
+        } else {
+            loop.execute(() -> arrived(event));
+        }
     }
 
     private void arrived(Event event) {
         if (event instanceof Event.Report report) {
             if (reports.isEmpty()) {
-                // The loop reads its sockets before it runs a timer.
+                // A timer, not a task: the loop then reads its sockets first.
                 Future<?> unused = loop.schedule(this::passReports, 0, TimeUnit.NANOSECONDS);
             }
             reports.add(report);
@@ -49,11 +52,28 @@ final class Inbox {
     /** Passes the waiting reports on, as one event. Only on the event loop. */
     void passReports() {
         if (!reports.isEmpty()) {
-            Event all = new Event.Reported(ImmutableList.copyOf(reports));
-            reports.clear();
-            // The node ignores the loss of a datum whose `alive` has not ended.
-            endedRuns.pass();
-            node.accept(all);
+            endedRuns.pass(); // Ended runs take the reports with them.
         }
+        if (!reports.isEmpty()) {
+            node.accept(take());
+        }
+    }
+
+    /**
+     * Joins ended runs and the waiting reports. The runs go first: the node ignores a loss until it
+     * knows that the datum's {@code alive} has ended. Only on the event loop.
+     */
+    Event withReports(Event.RunsEnded runs) {
+        if (reports.isEmpty()) {
+            return runs;
+        }
+        reports.add(0, runs);
+        return take();
+    }
+
+    private Event take() {
+        Event all = new Event.Reported(ImmutableList.copyOf(reports));
+        reports.clear();
+        return all;
     }
 }

@@ -235,7 +235,7 @@ final class NodeLoop implements World {
 
     /** Passes an event to the node. Returns false if none runs. Only on the event loop. */
     boolean happened(Event event) {
-        inbox.passReports(); // First: no datum may come to a server that is not checked yet.
+        inbox.passReports(); // First, or the node could take data despite a failed check.
         return pass(event);
     }
 
@@ -430,6 +430,6 @@ final class NodeLoop implements World {
         }
         runOutcomes.forEach(watchAdapter::ended);
         runOutcomes.forEach(hooks::ended);
-        pass(new Event.RunsEnded(runOutcomes));
+        pass(inbox.withReports(new Event.RunsEnded(runOutcomes)));
     }
 }

@@ -3,6 +3,7 @@ package flip.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
 import flip.systems.Event;
 import flip.systems.RunOutcome;
@@ -17,7 +18,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,20 +68,25 @@ class InboxTest {
     }
 
     @Test
-    void aLossComesAfterTheEndOfItsAlive() {
+    void endedRunsAndReportsShareOneStepAndTheRunsGoFirst() {
         EmbeddedChannel channel = new EmbeddedChannel();
         List<Event> told = new ArrayList<>();
+        CompletableFuture<Inbox> inbox = new CompletableFuture<>();
         EndedRuns runs =
-                new EndedRuns(channel.eventLoop(), ended -> told.add(new Event.RunsEnded(ended)));
-        Inbox inbox = new Inbox(channel.eventLoop(), runs, told::add);
-        channel.freezeTime();
-        IntStream.range(0, 1000).forEach(each -> runs.begins()); // So many that their ends wait.
+                new EndedRuns(
+                        channel.eventLoop(),
+                        ended -> told.add(inbox.join().withReports(new Event.RunsEnded(ended))));
+        inbox.complete(new Inbox(channel.eventLoop(), runs, told::add));
+        RunOutcome done = new RunOutcome.Succeeded(Duration.ZERO);
+        Event.Checked unfit = new Event.Checked(NAME, Fitness.UNFIT, "refused");
 
-        runs.ended(1, new RunOutcome.Succeeded(Duration.ZERO));
-        inbox.add(new Event.Lost(NAME, "1", "gone"));
-        channel.runPendingTasks();
+        inbox.join().add(unfit);
+        runs.ended(1, done);
+        inbox.join().passReports();
 
-        assertThat(told).hasExactlyElementsOfTypes(Event.RunsEnded.class, Event.Reported.class);
+        assertThat(told)
+                .containsExactly(
+                        new Event.Reported(ImmutableList.of(new Event.RunsEnded(1, done), unfit)));
     }
 
     /** Tells the events while the event loop is busy. Returns their steps, without the times. */

@@ -19,14 +19,14 @@ public sealed interface Event {
     record Persisted(long number) implements Event {}
 
     /** Runs have ended. The node checks what to do next only once for all of them. */
-    record RunsEnded(ImmutableSortedMap<Long, RunOutcome> runOutcomes) implements Event {
+    record RunsEnded(ImmutableSortedMap<Long, RunOutcome> runOutcomes) implements Report {
         /** Makes the event for one run. */
         public RunsEnded(long run, RunOutcome runOutcome) {
             this(ImmutableSortedMap.of(run, runOutcome));
         }
     }
 
-    /** News from this host about one datum or system. Thousands may come at once. */
+    /** News from this host about its data or systems. Thousands may come at once. */
     sealed interface Report extends Event {}
 
     /** Reports have come, in this order. The node checks what to do next only once for all. */
