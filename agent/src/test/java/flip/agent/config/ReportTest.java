@@ -153,6 +153,7 @@ class ReportTest {
             "{\"kye\": \"hunter2\"}",
             "{\"keys\": \"hunter2\"}",
             "{\"key\": hunter2\"}",
+            "{\"keys\": [hunter2]}",
             "{key: 'hunter2'}",
             "{\"key\": 'hunter2', }",
             "{\"key\": \"hunter2",

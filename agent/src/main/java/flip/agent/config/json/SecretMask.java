@@ -21,7 +21,7 @@ final class SecretMask {
     private static final Pattern GENERATED =
             Pattern.compile("(?<![\\w-])(?=[a-z\\d_-]*+[A-Z])[\\w-]{40,}");
 
-    /** A value without its first quote. */
+    /** A value whose opening quote is missing. */
     private static final Pattern BARE = Pattern.compile("[^\"'{,}\\r\\n]{1,200}");
 
     /** What follows the end of a text. A quote before anything else is a stray one within it. */
@@ -56,6 +56,9 @@ final class SecretMask {
     private static void hideAll(String text, int start, BitSet hidden) {
         int at = start;
         while (at < text.length() && text.charAt(at) != ']') {
+            if (Character.isLetterOrDigit(text.charAt(at))) {
+                hidden.set(at); // A key without quotes.
+            }
             at = hideOne(text, at, hidden) + 1;
         }
     }
