@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import flip.agent.config.HostSyntax;
 import flip.agent.net.SealedEndpoint;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
@@ -152,7 +153,7 @@ final class ServerAddresses implements AutoCloseable {
         Optional<Server> listed = roster.find(sender);
         if (listed.isPresent()) {
             if (!from.getAddress().equals(found.get(listed.get().host()))
-                    && isAddress(listed.get())
+                    && InetAddresses.isInetAddress(listed.get().host())
                     && !(message.body() instanceof Message.LastWill)) {
                 compare(listed.get(), from.getAddress());
             }
@@ -163,7 +164,7 @@ final class ServerAddresses implements AutoCloseable {
 
     /** Warns, once for each address, when somebody else may speak as a server. */
     private void compare(Server server, InetAddress from) {
-        InetAddress own = InetAddresses.forString(server.host());
+        InetAddress own = HostSyntax.address(server.host());
         if (!own.equals(from)
                 && elsewhere.get(server.id()).size() < MOST_WARNINGS
                 && elsewhere.put(server.id(), from)) {

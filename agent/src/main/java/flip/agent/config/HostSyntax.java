@@ -19,7 +19,7 @@ public final class HostSyntax {
      * Reads an address without its zone, such as {@code %eth0}. This host may lack that interface,
      * and all servers must read a configuration alike.
      */
-    static InetAddress address(String text) {
+    public static InetAddress address(String text) {
         return InetAddresses.forString(text.substring(0, text.length() - zone(text).length()));
     }
 
