@@ -1,7 +1,9 @@
 package flip.agent.config.json;
 
+import com.google.common.base.Suppliers;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Text of a configuration file, with the positions of its lines. */
@@ -14,13 +16,15 @@ final class SourceText {
     private final String name;
     private final String text;
     private final int[] lineStarts;
-    private final BitSet hidden;
+
+    /** Found only when an error needs it: the event loop reads configurations, too. */
+    private final Supplier<BitSet> hidden;
 
     SourceText(String name, String text) {
         this.name = name;
         this.text = text;
         this.lineStarts = lineStarts(text);
-        this.hidden = SecretMask.in(text);
+        this.hidden = Suppliers.memoize(() -> SecretMask.in(text));
     }
 
     String name() {
@@ -67,7 +71,7 @@ final class SourceText {
         StringBuilder shown = new StringBuilder();
         for (int at = from; at < to; at++) {
             char c = text.charAt(at);
-            if (hidden.get(at)) {
+            if (hidden.get().get(at)) {
                 shown.append('*');
             } else if (c == '\t') {
                 shown.append(TAB);
