@@ -179,7 +179,8 @@ final class AgentAdminSource implements AdminSource {
                     if (refusal.isPresent()) {
                         return RecoveryReport.refused(refusal.get());
                     }
-                    present.tell(new Event.Recover(ids));
+                    // In a task of its own: an error in a step must stop the agent.
+                    present.node().execute(() -> present.node().happened(new Event.Recover(ids)));
                     return RecoveryReport.of("the order was taken", present.node().status());
                 });
     }

@@ -1,6 +1,5 @@
 package flip.agent;
 
-import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.config.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
@@ -59,7 +58,6 @@ final class NodeLoop implements World {
     private final Hooks hooks;
     private final MoveLog moves;
     private final KeyMessages keyMessages;
-    private final EndedRuns endedRuns;
     private final Inbox inbox;
     private final NodeTimer timer;
     private final ClockWatch clockWatch;
@@ -94,8 +92,7 @@ final class NodeLoop implements World {
         this.node = node;
         this.loop = loop;
         this.timer = new NodeTimer(loop, clock, () -> guarded(this::tick));
-        this.endedRuns = new EndedRuns(loop, ended -> guarded(() -> runsEnded(ended)));
-        this.inbox = new Inbox(loop, endedRuns, event -> guarded(() -> pass(event)));
+        this.inbox = new Inbox(loop, event -> guarded(() -> pass(event)));
         this.clock = clock;
         this.catalog = settings.catalog();
         this.addresses = addresses;
@@ -106,7 +103,7 @@ final class NodeLoop implements World {
                 new WatchAdapter(nodeServices.watch(), settings, clock, node::leaseUntil);
         this.newAddresses = new NewAddresses(nodeServices.watch(), node::held);
         this.nodeServices = nodeServices;
-        this.starter = new RunStarter(this, nodeServices, driverAdapter, newAddresses, endedRuns);
+        this.starter = new RunStarter(this, nodeServices, driverAdapter, newAddresses, inbox);
         this.moves = new MoveLog(node, settings.self());
         NodeAccess access = nodeServices.access(settings.self(), this, moves::plan);
         this.health = new HealthChecks(access);
@@ -119,7 +116,7 @@ final class NodeLoop implements World {
                         loop,
                         number -> guarded(() -> happened(new Event.Persisted(number))),
                         nodeServices.broken());
-        this.clockWatch = new ClockWatch(clock, () -> tell(new Event.Ticked()));
+        this.clockWatch = new ClockWatch(clock, () -> execute(() -> happened(new Event.Ticked())));
     }
 
     /** Completed when the node has ended. */
@@ -140,7 +137,7 @@ final class NodeLoop implements World {
                 });
     }
 
-    /** Passes an event to the node. Any thread may call this. */
+    /** Queues an event for the node. Any thread may call this. */
     void tell(Event event) {
         inbox.add(event);
     }
@@ -192,7 +189,7 @@ final class NodeLoop implements World {
         return node.status(clock.now());
     }
 
-    /** The node, for questions only. Events go through {@link #tell}. Only on the event loop. */
+    /** The node, for questions only. Only on the event loop. */
     Node node() {
         return node;
     }
@@ -233,15 +230,18 @@ final class NodeLoop implements World {
         return disk;
     }
 
-    /** Passes an event to the node. Returns false if none runs. Only on the event loop. */
+    /** Passes an event ahead of the queue; false if no node runs. Only on the event loop. */
     boolean happened(Event event) {
-        inbox.passReports(); // First, or the node could take data despite a failed check.
+        inbox.passChecks(); // First, or the node could take data despite a failed check.
         return pass(event);
     }
 
     private boolean pass(Event event) {
         if (over || endpoint.isEmpty()) {
             return false;
+        }
+        if (event instanceof Event.Reported batch) {
+            batch.reports().forEach(this::reported);
         }
         compareClocks(); // Before each use of a lease.
         step(event);
@@ -348,7 +348,7 @@ final class NodeLoop implements World {
 
     @Override
     public void run(Run run) {
-        endedRuns.begins();
+        inbox.runBegins();
         watchAdapter.begins(run);
         hooks.begins(run);
         starter.run(run);
@@ -423,13 +423,14 @@ final class NodeLoop implements World {
         hostLook = Optional.of(look);
     }
 
-    /** Passes runs that have ended to the node. */
-    private void runsEnded(ImmutableSortedMap<Long, RunOutcome> runOutcomes) {
-        if (!runOutcomes.values().stream().allMatch(RunOutcome.Succeeded.class::isInstance)) {
-            hostLook.ifPresent(HostLook::soon);
+    /** Tells the address watch and the hooks when a run has ended. */
+    private void reported(Event.Report report) {
+        if (report instanceof Event.RunEnded end) {
+            if (!(end.runOutcome() instanceof RunOutcome.Succeeded)) {
+                hostLook.ifPresent(HostLook::soon);
+            }
+            watchAdapter.ended(end.run(), end.runOutcome());
+            hooks.ended(end.run(), end.runOutcome());
         }
-        runOutcomes.forEach(watchAdapter::ended);
-        runOutcomes.forEach(hooks::ended);
-        pass(inbox.withReports(new Event.RunsEnded(runOutcomes)));
     }
 }

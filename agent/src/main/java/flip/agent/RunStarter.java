@@ -29,19 +29,19 @@ final class RunStarter {
     private final NodeServices services;
     private final DriverAdapter drivers;
     private final NewAddresses newAddresses;
-    private final EndedRuns endedRuns;
+    private final Inbox inbox;
 
     RunStarter(
             NodeLoop loop,
             NodeServices services,
             DriverAdapter drivers,
             NewAddresses newAddresses,
-            EndedRuns endedRuns) {
+            Inbox inbox) {
         this.loop = loop;
         this.services = services;
         this.drivers = drivers;
         this.newAddresses = newAddresses;
-        this.endedRuns = endedRuns;
+        this.inbox = inbox;
     }
 
     void run(Run run) {
@@ -88,7 +88,7 @@ final class RunStarter {
                     // If the lease has ended meanwhile, the node cancels the run.
                     if (loop.happened(new Event.Ticked()) && waiting.remove(run.id())) {
                         refusal.ifPresentOrElse(
-                                why -> endedRuns.ended(run.id(), new RunOutcome.NotStarted(why)),
+                                why -> inbox.runEnded(run.id(), new RunOutcome.NotStarted(why)),
                                 () -> start(run));
                     }
                 });
@@ -96,15 +96,15 @@ final class RunStarter {
 
     private void start(Run run) {
         if (run.tool() instanceof Tool.Driver) {
-            drivers.run(run, endedRuns::ended, loop::tell);
+            drivers.run(run, inbox::runEnded, loop::tell);
         } else {
-            services.scripts().run(run, loop.leaseLeft(), endedRuns::ended);
+            services.scripts().run(run, loop.leaseLeft(), inbox::runEnded);
         }
     }
 
     void cancel(long run, Duration grace) {
         if (waiting.remove(run)) {
-            endedRuns.ended(run, new RunOutcome.Cancelled(Duration.ZERO));
+            inbox.runEnded(run, new RunOutcome.Cancelled(Duration.ZERO));
         } else if (!services.drivers().cancel(run, grace)) {
             services.scripts().cancel(run, grace);
         }

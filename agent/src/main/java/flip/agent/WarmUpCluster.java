@@ -274,7 +274,9 @@ final class WarmUpCluster {
 
         @Override
         public void run(Run run) {
-            happens(new Event.RunsEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO)));
+            Event.Report end =
+                    new Event.RunEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
+            happens(new Event.Reported(ImmutableList.of(end)));
         }
 
         /** The end of the run is already queued. */

@@ -92,7 +92,7 @@ class DriverAdapterTest {
     private void runs(DriverAdapter driverAdapter, Verb verb, String datum) {
         driverAdapter.run(
                 fake.asked(verb, "ip", datum, FakeDriver.PATIENCE),
-                (run, runOutcome) -> events.add(new Event.RunsEnded(run, runOutcome)),
+                (run, runOutcome) -> events.add(new Event.RunEnded(run, runOutcome)),
                 events::add);
     }
 

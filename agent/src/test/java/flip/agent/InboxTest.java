@@ -7,7 +7,9 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
 import flip.systems.Event;
 import flip.systems.RunOutcome;
+import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.Future;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -16,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
@@ -24,10 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Reports on their way to a running node, as its dump shows them. */
+/** Reports on their way to the node. */
 class InboxTest {
     private static final String NAME = "watched";
 
+    private static final Event.Lost LOST = new Event.Lost(NAME, "1", "gone");
+    private static final Event.Checked UNFIT = new Event.Checked(NAME, Fitness.UNFIT, "refused");
+
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final List<Event> told = new ArrayList<>();
+    private final Inbox inbox = new Inbox(channel.eventLoop(), told::add);
     private final OneNode one;
 
     InboxTest(@TempDir Path folder) {
@@ -36,7 +43,7 @@ class InboxTest {
 
     static List<Event> reports() {
         return List.of(
-                new Event.Lost(NAME, "1", "gone"),
+                LOST,
                 new Event.Failed(NAME, "1", "ended"),
                 new Event.Found(NAME, "1"),
                 new Event.Contested(NAME, "1", "rival"),
@@ -68,25 +75,62 @@ class InboxTest {
     }
 
     @Test
-    void endedRunsAndReportsShareOneStepAndTheRunsGoFirst() {
-        EmbeddedChannel channel = new EmbeddedChannel();
-        List<Event> told = new ArrayList<>();
-        CompletableFuture<Inbox> inbox = new CompletableFuture<>();
-        EndedRuns runs =
-                new EndedRuns(
-                        channel.eventLoop(),
-                        ended -> told.add(inbox.join().withReports(new Event.RunsEnded(ended))));
-        inbox.complete(new Inbox(channel.eventLoop(), runs, told::add));
-        RunOutcome done = new RunOutcome.Succeeded(Duration.ZERO);
-        Event.Checked unfit = new Event.Checked(NAME, Fitness.UNFIT, "refused");
+    void aTimerComesBetweenTwoBatches() {
+        List<String> order = new ArrayList<>();
+        EventLoop loop = channel.eventLoop();
+        Inbox slow =
+                new Inbox(
+                        loop,
+                        event -> {
+                            order.add("batch of " + ((Event.Reported) event).reports().size());
+                            Future<?> unused =
+                                    loop.schedule(() -> order.add("timer"), 0, TimeUnit.SECONDS);
+                        });
 
-        inbox.join().add(unfit);
-        runs.ended(1, done);
-        inbox.join().passReports();
+        whileBusy(() -> Collections.nCopies(300, LOST).forEach(slow::add));
+
+        assertThat(order).containsExactly("batch of 256", "timer", "batch of 44", "timer");
+    }
+
+    @Test
+    void aFloodMakesTheBatchGrowAndNotTheQueue() {
+        whileBusy(() -> Collections.nCopies(20_000, LOST).forEach(inbox::add));
+
+        assertThat(((Event.Reported) told.get(0)).reports()).hasSize(20_000 - 16_384);
+    }
+
+    /** The node ignores a loss until it knows that the datum's {@code alive} has ended. */
+    @Test
+    void aLossFollowsTheEndOfItsRunAndAFailedCheckGoesFirst() {
+        Event.RunEnded end = new Event.RunEnded(1, new RunOutcome.Succeeded(Duration.ZERO));
+
+        whileBusy(() -> List.of(end, LOST, UNFIT).forEach(inbox::add));
+
+        assertThat(told).containsExactly(new Event.Reported(ImmutableList.of(UNFIT, end, LOST)));
+    }
+
+    @Test
+    void aPacketWaitsForAllChecksButForNoOtherReport() {
+        List<Event.Report> checks = Collections.nCopies(1000, UNFIT);
+
+        whileBusy(
+                () -> {
+                    inbox.add(LOST);
+                    checks.forEach(inbox::add);
+                    channel.eventLoop().execute(inbox::passChecks);
+                });
 
         assertThat(told)
                 .containsExactly(
-                        new Event.Reported(ImmutableList.of(new Event.RunsEnded(1, done), unfit)));
+                        new Event.Reported(ImmutableList.copyOf(checks)),
+                        new Event.Reported(ImmutableList.of(LOST)));
+    }
+
+    /** Runs a task on the event loop, and then all that follows from it. */
+    private void whileBusy(Runnable task) {
+        channel.freezeTime();
+        channel.eventLoop().execute(task);
+        channel.runPendingTasks();
     }
 
     /** Tells the events while the event loop is busy. Returns their steps, without the times. */
@@ -95,14 +139,12 @@ class InboxTest {
                 one.settings(1),
                 running -> {
                     NodeLoop loop = running.node();
-                    CompletableFuture<Boolean> done = new CompletableFuture<>();
                     loop.execute(
                             () -> {
                                 events.forEach(loop::tell);
-                                loop.execute(
-                                        () -> done.complete(loop.happened(new Event.Ticked())));
+                                loop.tell(new Event.Leave());
                             });
-                    assertThat(done.get(OneNode.BOUND_SECONDS, TimeUnit.SECONDS)).isTrue();
+                    running.nodeExit().get(OneNode.BOUND_SECONDS, TimeUnit.SECONDS);
                 });
         ByteArrayOutputStream dump = new ByteArrayOutputStream();
         one.stepRecorder().write(dump, "1", "test");

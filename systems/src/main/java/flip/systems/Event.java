@@ -1,7 +1,6 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
@@ -18,13 +17,8 @@ public sealed interface Event {
     /** All states up to that number are durable. */
     record Persisted(long number) implements Event {}
 
-    /** Runs have ended. The node checks what to do next only once for all of them. */
-    record RunsEnded(ImmutableSortedMap<Long, RunOutcome> runOutcomes) implements Report {
-        /** Makes the event for one run. */
-        public RunsEnded(long run, RunOutcome runOutcome) {
-            this(ImmutableSortedMap.of(run, runOutcome));
-        }
-    }
+    /** A run has ended. */
+    record RunEnded(long run, RunOutcome runOutcome) implements Report {}
 
     /** News from this host about its data or systems. Thousands may come at once. */
     sealed interface Report extends Event {}

@@ -130,9 +130,8 @@ public final class Node {
             effects.addAll(membership.tick(now)); // Otherwise the reconciler asked for this tick.
         } else if (event instanceof Event.Persisted persisted) {
             persisted(now, persisted.number());
-        } else if (event instanceof Event.RunsEnded runs) {
-            runs.runOutcomes()
-                    .forEach((run, runOutcome) -> reconciler.runEnded(now, run, runOutcome));
+        } else if (event instanceof Event.RunEnded end) {
+            reconciler.runEnded(now, end.run(), end.runOutcome());
         } else if (event instanceof Event.Reported reported) {
             reported.reports().forEach(each -> happened(now, each, world));
         } else if (event instanceof Event.ContactsFound contacts) {

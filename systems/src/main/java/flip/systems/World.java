@@ -17,11 +17,11 @@ public interface World {
     /** Makes a state durable. {@link Event.Persisted} follows at some time. */
     void persist(PersistentState persistentState, long number);
 
-    /** Starts a run. {@link Event.RunsEnded} follows, soon after its time limit at the latest. */
+    /** Starts a run. {@link Event.RunEnded} follows, soon after its time limit at the latest. */
     void run(Run run);
 
     /**
-     * Ends a run early. {@link Event.RunsEnded} follows.
+     * Ends a run early. {@link Event.RunEnded} follows.
      *
      * @param grace time to end by itself, before the run is killed with all that it started
      */

@@ -186,7 +186,7 @@ final class Neighborhood {
                         if (run.verb() == Verb.DOWN && runOutcome instanceof RunOutcome.Succeeded) {
                             held.remove(run.datum());
                         }
-                        step(new Event.RunsEnded(run.id(), runOutcome));
+                        step(new Event.RunEnded(run.id(), runOutcome));
                     });
         }
 

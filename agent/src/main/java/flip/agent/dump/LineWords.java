@@ -3,7 +3,6 @@ package flip.agent.dump;
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,12 +63,6 @@ final class LineWords {
             }
         } else if (value instanceof Optional<?> optional) {
             write(optional.stream().toList(), out);
-        } else if (value instanceof Map<?, ?> map) {
-            write(map.entrySet(), out);
-        } else if (value instanceof Map.Entry<?, ?> entry) {
-            write(entry.getKey(), out);
-            out.print(' ');
-            write(entry.getValue(), out);
         } else if (value instanceof Collection<?> all) {
             out.print(all.size());
             for (Object each : all) {
@@ -88,7 +80,7 @@ final class LineWords {
         }
     }
 
-    /** Returns the name of a record, such as {@code runs-ended}. */
+    /** Returns the name of a record, such as {@code run-ended}. */
     private static String name(Class<?> kind) {
         return CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, kind.getSimpleName());
     }
@@ -116,7 +108,7 @@ final class LineWords {
 
     private Object next(Type type) throws WireException, ReflectiveOperationException {
         if (type instanceof ParameterizedType generic) {
-            return all((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
+            return all((Class<?>) generic.getRawType(), generic.getActualTypeArguments()[0]);
         }
         String word = words.hasNext() ? words.next() : "";
         if (type == Message.class) {
@@ -161,20 +153,12 @@ final class LineWords {
                 .newInstance(values.toArray());
     }
 
-    private Object all(Class<?> kind, Type[] of)
-            throws WireException, ReflectiveOperationException {
+    private Object all(Class<?> kind, Type of) throws WireException, ReflectiveOperationException {
         List<Object> all = new ArrayList<>();
-        Map<Object, Object> values = new LinkedHashMap<>();
         for (long left = next(Long.class); left > 0; left--) {
-            Object key = next(of[0]);
-            all.add(key);
-            if (of.length > 1) {
-                values.put(key, next(of[1]));
-            }
+            all.add(next(of));
         }
-        if (kind == ImmutableSortedMap.class) {
-            return ImmutableSortedMap.copyOf(values);
-        } else if (kind == ImmutableList.class) {
+        if (kind == ImmutableList.class) {
             return ImmutableList.copyOf(all);
         }
         return kind == Optional.class ? all.stream().findFirst() : ImmutableSortedSet.copyOf(all);

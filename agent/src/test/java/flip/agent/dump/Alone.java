@@ -80,7 +80,7 @@ final class Alone implements World {
 
     @Override
     public void run(Run run) {
-        next.add(new Event.RunsEnded(run.id(), new RunOutcome.Succeeded(Duration.ofMillis(3))));
+        next.add(new Event.RunEnded(run.id(), new RunOutcome.Succeeded(Duration.ofMillis(3))));
     }
 
     @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.dump.Replay.Verdict;
@@ -160,9 +159,9 @@ class ReplayTest {
 
         assertRefused(
                 dump,
-                "flip-dump 3",
+                "flip-dump 4",
                 "flip-dump 1",
-                "begins with \"flip-dump 1\", and not with \"flip-dump 3\"");
+                "begins with \"flip-dump 1\", and not with \"flip-dump 4\"");
         assertRefused(dump, "ticked", "stopped", "at line 3: unknown event stopped");
         assertRefused(dump, "end " + SOME_STEPS, "end 1", "60 steps, and then \"end 1\"");
         assertRefused(dump, "end " + SOME_STEPS + "\n", "", "is cut off after line");
@@ -190,17 +189,11 @@ class ReplayTest {
                                         new Event.Checked("ip", Fitness.UNFIT, text),
                                         new Event.Checked("ip", Fitness.FIT, ""),
                                         new Event.Checked("ip", Fitness.UNFIT, text))),
-                        new Event.RunsEnded(8, new RunOutcome.Succeeded(Duration.ofMillis(3))),
-                        new Event.RunsEnded(
-                                ImmutableSortedMap.of(
-                                        8L,
-                                        new RunOutcome.NotStarted(text),
-                                        9L,
-                                        new RunOutcome.Succeeded(Duration.ofMillis(3)))),
-                        new Event.RunsEnded(9, new RunOutcome.Failed(Duration.ZERO, text)),
-                        new Event.RunsEnded(9, new RunOutcome.NotStarted(text)),
-                        new Event.RunsEnded(9, new RunOutcome.Unleased(Duration.ZERO, text)),
-                        new Event.RunsEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
+                        new Event.RunEnded(8, new RunOutcome.Succeeded(Duration.ofMillis(3))),
+                        new Event.RunEnded(9, new RunOutcome.Failed(Duration.ZERO, text)),
+                        new Event.RunEnded(9, new RunOutcome.NotStarted(text)),
+                        new Event.RunEnded(9, new RunOutcome.Unleased(Duration.ZERO, text)),
+                        new Event.RunEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
                         new Event.Lost("a system", "", text),
                         new Event.Found("a system", text),
                         new Event.Failed("a system", "", text),

@@ -205,7 +205,7 @@ final class House implements World {
 
     private void scriptEnded(long run, RunOutcome runOutcome) {
         if (ended.add(run)) {
-            step(new Event.RunsEnded(run, runOutcome));
+            step(new Event.RunEnded(run, runOutcome));
         }
     }
 

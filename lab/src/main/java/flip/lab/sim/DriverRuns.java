@@ -39,13 +39,13 @@ final class DriverRuns {
     }
 
     void fail(Run run, String reason) {
-        agent.accept(new Event.RunsEnded(run.id(), new RunOutcome.Failed(Duration.ZERO, reason)));
+        agent.accept(new Event.RunEnded(run.id(), new RunOutcome.Failed(Duration.ZERO, reason)));
     }
 
     /** The run is not asked for, because there is no lease for what it would acquire. */
     void unleased(Run run) {
         agent.accept(
-                new Event.RunsEnded(
+                new Event.RunEnded(
                         run.id(), new RunOutcome.Unleased(Duration.ZERO, "the lease is over")));
     }
 
@@ -61,8 +61,7 @@ final class DriverRuns {
         unsent.ifPresent(
                 each -> {
                     waiting.remove(each);
-                    agent.accept(
-                            new Event.RunsEnded(run, new RunOutcome.NotStarted("ended early")));
+                    agent.accept(new Event.RunEnded(run, new RunOutcome.NotStarted("ended early")));
                 });
         return unsent.isPresent();
     }

@@ -173,7 +173,7 @@ final class Scripts {
                                             : "exit code 1");
                     case CANCELLED -> new RunOutcome.Cancelled(took);
                 };
-        ended.accept(new Event.RunsEnded(work.run.id(), runOutcome));
+        ended.accept(new Event.RunEnded(work.run.id(), runOutcome));
     }
 
     /** Ends a run early. */

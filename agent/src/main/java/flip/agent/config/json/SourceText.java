@@ -17,7 +17,7 @@ final class SourceText {
     private final String text;
     private final int[] lineStarts;
 
-    /** Found only when an error needs it: the event loop reads configurations, too. */
+    /** Positions of secrets. The search is slow, so it waits until an error needs it. */
     private final Supplier<BitSet> hidden;
 
     SourceText(String name, String text) {
