@@ -113,8 +113,8 @@ sub arm {
     my ($names, $unhooked) = $self->names_of(keys %systems_on);
     # With an `alive` the agent waits longer than with a renewal.
     my $milliseconds = @places ? Flip::Nftables::PATIENCE : Flip::Nftables::HASTE;
-    my $leased = $self->{made} && $self->arm_slot(\%elements, @places);
-    if (!$leased) { # There is no table yet, or somebody deleted all rules.
+    my $leased = $self->{made} && $self->is_intact && $self->arm_slot(\%elements, @places);
+    if (!$leased) { # There is no table yet, or somebody has changed it.
         my $wrong = $self->make($milliseconds, %$names);
         $leased = $wrong eq '' && $self->arm_slot(\%elements, @places);
         return map { $_ => 'no kernel lease: ' . ($wrong || 'the packet filter refuses it') } keys %elements if !$leased;
@@ -126,6 +126,16 @@ sub arm {
     }
     return %wrong;
 }
+
+# Whether the table is as this driver left it. A reload of saved rules, or `nft flush table`, lets each renewal succeed, but
+# may leave addresses unguarded. If the kernel cannot tell now, the next renewal asks again.
+sub is_intact {
+    my ($self) = @_;
+    my $now = $self->fingerprint // return 1;
+    return $now eq ($self->{fingerprint} //= $now);
+}
+
+sub fingerprint { return $_[0]{filter}->fingerprint(NETDEV, $_[0]{table}) }
 
 # Returns the names of these interfaces, and an error text for each that `nft` cannot name. Both by number. The kernel ignores
 # the rules for an alternative name, and forgets those of an interface that gets another name. The table is then made anew.
@@ -155,6 +165,7 @@ sub make {
     return $wrong if $wrong ne '';
     my $error = $self->{filter}->transact(map { $self->into("guarded$_", undef, keys %{$self->{guarded}{$_}}) } 4, 6);
     @$self{qw(made hooked)} = (!$error, \%names);
+    $self->{fingerprint} = $self->fingerprint;
     return $error ? "error $error" : '';
 }
 
@@ -166,6 +177,7 @@ sub hook {
     my $wrong = $self->{filter}->run(hooks($self->{table}, %names), $milliseconds);
     return map { $_ => $wrong } keys %names if $wrong ne '';
     @{$self->{hooked}}{keys %names} = values %names;
+    $self->{fingerprint} = $self->fingerprint;
     return;
 }
 

@@ -9,7 +9,7 @@ use Flip::Netlink;
 
 use constant {
     SUBSYSTEM => 10 << 8, BATCH_BEGIN => 0x10, BATCH_END => 0x11,
-    NEW_TABLE => 0, GET_TABLE => 1, DELETE_TABLE => 2, NEW_ELEMENT => 12, GET_ELEMENT => 13, DELETE_ELEMENT => 14,
+    NEW_TABLE => 0, GET_TABLE => 1, DELETE_TABLE => 2, GET_RULE => 7, NEW_ELEMENT => 12, GET_ELEMENT => 13, DELETE_ELEMENT => 14,
     INET => 1, NETDEV => 5, NESTED => 0x8000, DORMANT => 1,
     KEY_AT => 12,          # In an element, after the heads of three attributes.
     MOST_ELEMENTS => 1000, # A list has at most 64 KiB.
@@ -172,6 +172,21 @@ sub tables {
         }
     }
     return @found;
+}
+
+# Bytes that change when a table is replaced, made dormant, or gets other rules. The elements of its sets do not count.
+# Undefined if the packet filter changed while it was read.
+sub fingerprint {
+    my ($self, $family, $table) = @_;
+    my $bytes = '';
+    my $take = sub {
+        $bytes .= $_ for grep { Flip::Netlink::attributes($_)->{1} eq "$table\0" } map { substr $_->[1], 4 } @_;
+        return 1;
+    };
+    for my $command (GET_TABLE, GET_RULE) {
+        $self->{kernel}->listed(SUBSYSTEM | $command, pack('C C n', $family, 0, 0) . named(1, $table), $take) or return;
+    }
+    return $bytes;
 }
 
 sub elements {

@@ -250,12 +250,22 @@ class KernelLeaseTest {
         scene.assertNobodyIsServedAfter(end);
     }
 
-    @Test
-    void rulesThatSomebodyFlushedAreThereAgainWithTheNextRenewal() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "nft flush ruleset",
+                "nft flush table $table",
+                "nft add table $table '{ flags dormant; }'",
+                "nft insert rule $table incoming accept; nft insert rule $table outgoing accept",
+                "saved=$(nft --terse list ruleset); nft flush ruleset; echo \"$saved\" | nft -f -"
+            })
+    void rulesThatSomebodyChangedAreThereAgainWithTheNextRenewal(String change) {
         SpokenDriver driver = scene.driver();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.host().namespace().run("nft", "flush", "ruleset");
+        scene.host()
+                .namespace()
+                .run("sh", "-ec", "table=$(nft list tables | grep -o 'netdev .*'); " + change);
         scene.awaitAnswer();
 
         long end = driver.renew("ip", LEASE);
@@ -263,6 +273,23 @@ class KernelLeaseTest {
         driver.signal(Netns.KILL);
 
         scene.assertNobodyIsServedAfter(end);
+    }
+
+    @Test
+    void aChangeOfOtherTablesDoesNotMakeTheRulesAnew() {
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("ip", LONG);
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+        String[] list = {"sh", "-c", "nft --handle list ruleset | grep '_leases.*handle'"};
+        String before = scene.host().namespace().run(list);
+
+        scene.host()
+                .namespace()
+                .run("nft", "add table netdev t; add chain netdev t c; add rule netdev t c drop");
+        unused = driver.renew("ip", LONG);
+        assertThat(driver.ask("clock")).startsWith("ok ");
+
+        assertThat(scene.host().namespace().run(list)).isEqualTo(before);
     }
 
     @Test
