@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param silent time since the last round trip, or since the start when there was none
  * @param roundTrip smoothed round-trip time; zero before the first
  * @param suspected whether this server suspects the member
+ * @param inOtherCluster whether the member is reached, and has a lease of another cluster
  */
 public record MemberStatus(
         Incarnation incarnation,
@@ -27,4 +28,10 @@ public record MemberStatus(
         boolean reached,
         Duration silent,
         Duration roundTrip,
-        boolean suspected) {}
+        boolean suspected,
+        boolean inOtherCluster) {
+    /** Words for a member in another cluster, for the log and the status. They follow its id. */
+    public static final String IN_OTHER_CLUSTER =
+            "runs in another cluster, so data may have two owners: stop the agents of the wrong"
+                    + " cluster, give them the right file, and empty their data_dir";
+}

@@ -21,6 +21,7 @@ final class MessageReceiver {
     private final ForeignViews foreignViews;
     private final Throttle namesakeWarnings = new Throttle();
     private final Throttle strangerWarnings = new Throttle();
+    private final Throttle clusterWarnings = new Throttle();
     private final Throttle copyWarnings = new Throttle();
 
     MessageReceiver(LocalServer self, MessageBuilder messageBuilder, ForeignViews foreignViews) {
@@ -175,7 +176,21 @@ final class MessageReceiver {
         }
         member.answered(now, direct);
         requestNews(now, member, header, effects);
+        if (isInOtherCluster(now, member) && self.reachesQuorum(now)) {
+            effects.warn(now, clusterWarnings, member.id() + " " + MemberStatus.IN_OTHER_CLUSTER);
+        }
         return Freshness.FRESH;
+    }
+
+    /**
+     * Returns whether a member has a lease of another cluster. It then does not give way to this
+     * one.
+     */
+    private boolean isInOtherCluster(Moment now, Member member) {
+        return self.knownView().isFormed()
+                && member.current().clusterId() != self.knownView().clusterId()
+                && member.current().isLeased()
+                && self.isReached(now, member.id());
     }
 
     /** Asks the sender for a newer view, and for a configuration that this server lacks. */
@@ -254,7 +269,8 @@ final class MessageReceiver {
                             self.isReached(now, member.id()),
                             now.since(since),
                             member.roundTripTime().smoothed(),
-                            member.isSuspected()));
+                            member.isSuspected(),
+                            isInOtherCluster(now, member)));
         }
         return members.build();
     }

@@ -43,6 +43,7 @@ class ForeignClusterTest {
 
         assertThat(version("a")).isEqualTo(1);
         assertThat(cluster.isLeased("n")).isTrue();
+        assertThat(cluster.noticesWith("runs in another cluster")).isEmpty();
     }
 
     @Test
@@ -65,6 +66,21 @@ class ForeignClusterTest {
         assertThat(cluster.isRunning("n")).isFalse();
         assertThat(cluster.noticesWith("would replace their version 1: copy their file"))
                 .hasSize(1);
+    }
+
+    @Test
+    void twoClustersThatEachHaveAQuorumBothWarn() {
+        cluster.start("a", "b", "c").runFor(LONG).crash("a", "b").runFor(LONG);
+        cluster.recover("c", "a", "b");
+        cluster.runFor(LONG).crash("c").loseDisk("a").loseDisk("b");
+        cluster.start("a", "b").runFor(LONG).recover("a", "c");
+        cluster.runFor(LONG);
+        assertThat(cluster.noticesWith("runs in another cluster")).isEmpty();
+
+        cluster.start("c").runFor(LONG);
+
+        assertThat(cluster.noticesWith("c runs in another cluster")).hasSize(2);
+        assertThat(cluster.noticesWith("runs in another cluster")).hasSize(3);
     }
 
     @Test

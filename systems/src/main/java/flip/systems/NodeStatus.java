@@ -96,6 +96,7 @@ public record NodeStatus(
      * @param behind time since this node installed the first view for which the server has not
      *     settled, at most {@code since}; zero if there is none
      * @param suspected whether this node suspects it, because there was no round trip for L
+     * @param inOtherCluster whether the server is reached, and has a lease of another cluster
      */
     public record ServerStatus(
             String state,
@@ -109,7 +110,8 @@ public record NodeStatus(
             ImmutableSet<Header.Problem> problems,
             long settled,
             Duration behind,
-            boolean suspected) {}
+            boolean suspected,
+            boolean inOtherCluster) {}
 
     /**
      * State of one system.

@@ -123,6 +123,7 @@ final class NodeStatusBuilder {
                 reached,
                 Duration.ZERO,
                 Duration.ZERO,
+                false,
                 false);
     }
 
@@ -163,7 +164,8 @@ final class NodeStatusBuilder {
                                     missed == null
                                             ? now
                                             : Moment.later(changed, missed.getValue())),
-                            member.suspected()));
+                            member.suspected(),
+                            member.inOtherCluster()));
         }
         return servers.buildOrThrow();
     }

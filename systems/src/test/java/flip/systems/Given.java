@@ -284,6 +284,7 @@ public final class Given {
                 true,
                 Duration.ZERO,
                 Duration.ofMillis(1),
+                false,
                 false);
     }
 }

@@ -11,6 +11,7 @@ import flip.agent.admin.StatusReport.Lease;
 import flip.agent.admin.StatusReport.Quorum;
 import flip.agent.admin.StatusReport.ServerReport;
 import flip.agent.admin.StatusReport.SystemReport;
+import flip.membership.MemberStatus;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
@@ -165,13 +166,16 @@ public final class StatusReportBuilder {
         }
         List<ServerId> behind = status.behind(status.view().epoch());
         if (status.servers().values().stream()
+                .filter(it -> !it.inOtherCluster())
                 .anyMatch(it -> it.reached() && it.settled() > status.view().epoch())) {
             problems.add(status.self() + " has not heard of the last agreement");
         }
         status.servers()
                 .forEach(
                         (id, server) -> {
-                            if (!server.state().equals("up")) {
+                            if (server.inOtherCluster()) {
+                                problems.add(id + " " + MemberStatus.IN_OTHER_CLUSTER);
+                            } else if (!server.state().equals("up")) {
                                 problems.add(id + " is " + server.state());
                             } else if (server.suspected()) {
                                 problems.add(id + " does not answer " + status.self());

@@ -42,6 +42,7 @@ class StatusReportBuilderTest {
     private boolean leased = true;
     private String otherState = "up";
     private boolean suspected;
+    private boolean inOtherCluster;
     private ImmutableSortedMap<DatumName, String> rivals = ImmutableSortedMap.of();
     private ImmutableSet<Header.Problem> told = ImmutableSet.of();
     private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
@@ -128,7 +129,8 @@ class StatusReportBuilderTest {
                 problems,
                 settled,
                 behind,
-                suspected);
+                suspected,
+                inOtherCluster);
     }
 
     private Map<String, DriverReport> drivers = Map.of();
@@ -213,6 +215,16 @@ class StatusReportBuilderTest {
 
         behind = Duration.ofSeconds(2);
         assertThat(report().problems()).isEmpty();
+    }
+
+    @Test
+    void aServerInAnotherClusterIsNamedAndItsViewsDoNotCount() {
+        settled = 10;
+        inOtherCluster = true;
+
+        assertThat(report().problems())
+                .anyMatch(it -> it.startsWith("flip1 runs in another cluster"))
+                .noneMatch(it -> it.contains("last agreement"));
     }
 
     @Test
