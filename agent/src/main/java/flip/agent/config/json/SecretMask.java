@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 final class SecretMask {
     private static final Pattern SECRET =
             Pattern.compile(
-                    "(?i)(?:key|kye|kee|secret|passw)(?!_file)[\\w-]{0,20}[\"']?\\s{0,100}:\\s{0,100}");
+                    "(?i)(?:key|kye|kee|secret|passw)(?!_file)[\\w-]{0,20}"
+                            // The colon may be doubled, missing, or mistyped.
+                            + "(?:[\"']?\\s{0,100}[:=;][:=;>]?\\s{0,100}|[\"'][ \\t.]{0,100}(?=[\"'\\[]))");
 
     /**
      * A key as {@code flip keygen} prints it. A typing error may put one anywhere, drop a few
