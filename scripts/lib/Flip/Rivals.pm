@@ -5,7 +5,7 @@ use strict;
 use warnings;
 
 use constant {
-    ETHERNET => 1, IPV4 => 0x0800, REQUEST => 1, REPLY => 2,
+    ETHERNET => 1, IEEE802 => 6, IPV4 => 0x0800, REQUEST => 1, REPLY => 2,
     ICMPV6 => 58, SOLICITATION => 135, ADVERTISEMENT => 136, NEIGHBOUR_HOPS => 255,
     SOURCE_OPTION => 1, TARGET_OPTION => 2,
     IPV6_HEADER => 40, MOST_OPTIONS => 16,
@@ -17,7 +17,8 @@ sub in_arp {
     my ($packet) = @_;
     return if length $packet < 28;
     my ($hardware, $protocol, $hardware_bytes, $address_bytes, $operation, $mac, $address) = unpack 'n n C C n a6 a4', $packet;
-    return if $hardware != ETHERNET || $protocol != IPV4 || $hardware_bytes != 6 || $address_bytes != 4;
+    return if $hardware != ETHERNET && $hardware != IEEE802; # Linux believes both.
+    return if $protocol != IPV4 || $hardware_bytes != 6 || $address_bytes != 4;
     return if $operation != REQUEST && $operation != REPLY;
     return if $address eq "\0" x 4 || !is_of_a_host($mac);
     return ($address, $mac);

@@ -108,6 +108,9 @@ class RivalsTest {
         assertThat(rivalInArp(ARP.replace("06040001", "06040002")))
                 .as("a reply")
                 .isEqualTo(ADDRESS + " " + MAC);
+        assertThat(rivalInArp(ARP.replaceFirst("^0001", "0006")))
+                .as("IEEE 802")
+                .isEqualTo(ADDRESS + " " + MAC);
         assertThat(rivalInArp(ARP + "00".repeat(18))).as("padded").isEqualTo(ADDRESS + " " + MAC);
         assertThat(rivalInArp(ARP.replace(MAC, "00005e000105")))
                 .as("a virtual router")
@@ -120,7 +123,7 @@ class RivalsTest {
                 List.of(
                         "",
                         ARP.substring(0, ARP.length() - 2),
-                        ARP.replaceFirst("^0001", "0006"),
+                        ARP.replaceFirst("^0001", "0020"),
                         ARP.replace("0800", "86dd"),
                         ARP.replace("0604", "0804"),
                         ARP.replace("0604", "0610"),
