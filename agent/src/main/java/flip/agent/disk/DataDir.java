@@ -149,7 +149,7 @@ public final class DataDir implements AutoCloseable {
             throw new DataDirRefused(
                     "cannot read "
                             + file
-                            + ": it is no plain file, so flip did not make it; remove it");
+                            + ": it is no plain file, so flip did not make it; empty data_dir");
         }
     }
 
