@@ -14,6 +14,7 @@ import flip.systems.Event;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import java.net.InetAddress;
 import java.net.SocketException;
@@ -241,7 +242,7 @@ final class HostLook implements AutoCloseable {
             lookAtTools();
             Map<String, String> missing = network.missing();
             boolean cableLost = !lacking.keySet().containsAll(missing.keySet());
-            missing.putAll(missingDrivers());
+            missing.putAll(missingDrivers(catalog, self, drivers.reports()));
             lacking = lacking(missing);
             if (!lacking.values().stream().allMatch(it -> it.fitness().isDecided())) {
                 pause = cableLost ? CARRIER_LOOK : SECOND_LOOK;
@@ -309,12 +310,13 @@ final class HostLook implements AutoCloseable {
         return ImmutableList.copyOf(problems);
     }
 
-    private Map<String, String> missingDrivers() {
-        Map<String, DriverReport> states = drivers.reports();
+    static Map<String, String> missingDrivers(
+            Catalog catalog, ServerId self, Map<String, DriverReport> states) {
         Map<String, String> missing = new TreeMap<>();
         for (SystemSpec spec : catalog.systems().values()) {
             DriverReport state = states.get(spec.tool().name(Verb.ALIVE));
             if (state != null
+                    && spec.tool() instanceof Tool.Driver
                     && spec.servers().contains(self)
                     && !state.state().equals(DriverReport.READY)
                     && !state.trouble().isEmpty()) {

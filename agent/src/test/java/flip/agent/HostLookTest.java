@@ -3,6 +3,7 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
@@ -33,6 +34,10 @@ class HostLookTest {
     }
 
     private Catalog catalog(String tool, String ipOfB, String data) {
+        return catalogWith("\"driver\": \"" + tool + "\"", ipOfB, data);
+    }
+
+    private Catalog catalogWith(String toolKeys, String ipOfB, String data) {
         String text =
                 """
                 {"id": "a", "key": "a key of sixteen or more",
@@ -41,10 +46,10 @@ class HostLookTest {
                   "b": {"ip": "%s", "port": 2, "systems": ["ip"]},
                   "c": {"ip": "10.0.0.3", "port": 1}},
                  "cluster": {"system": {"ip": {
-                  "driver": "%s", "config": {"interface": "nosuch0"},
+                  %s, "config": {"interface": "nosuch0"},
                   "data": [%s]}}}}
                 """
-                        .formatted(ipOfB, tool, data);
+                        .formatted(ipOfB, toolKeys, data);
         ReadResult readResult =
                 ConfigurationFile.read(
                         text, folder.resolve("flip.json"), new LocalIdSource.Named("a"), false);
@@ -59,6 +64,17 @@ class HostLookTest {
     @Test
     void aToolOfTheUsersOwnMayMakeTheInterfaceItself() {
         assertThat(lacking("tunnels", "10.0.0.2")).isEmpty();
+    }
+
+    @Test
+    void aFailedDriverDoesNotStopAScriptOfTheSameName() {
+        Map<String, DriverReport> failed =
+                Map.of("own", new DriverReport("ended", 0, 0, "", false, "no hello"));
+        Catalog withDriver = catalog("own", "10.0.0.2", "");
+        Catalog withScripts = catalogWith("\"alive\": \"own\", \"down\": \"own\"", "10.0.0.2", "");
+
+        assertThat(HostLook.missingDrivers(withDriver, A, failed)).containsOnlyKeys("ip");
+        assertThat(HostLook.missingDrivers(withScripts, A, failed)).isEmpty();
     }
 
     /** Each would take the addresses of the other one for misplaced. */
