@@ -3,20 +3,18 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.net.InetAddresses;
 import flip.agent.admin.StatusReport;
 import flip.agent.cli.Commands;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.net.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,13 +44,9 @@ class AgentClusterTest {
         Files.createDirectories(folder.resolve("held"));
         script("up", "touch '" + folder + "/held/'\"$FLIP_SERVER-$1\"");
         script("down", "rm -f '" + folder + "/held/'\"$FLIP_SERVER-$1\"");
-        List<DatagramSocket> sockets = new ArrayList<>();
         for (String id : List.of("flip", "flip1", "flip2", "flip3")) {
-            DatagramSocket socket = new DatagramSocket(0, InetAddresses.forString("127.0.0.1"));
-            sockets.add(socket);
-            ports.put(id, socket.getLocalPort());
+            ports.put(id, FreePort.onLoopback());
         }
-        sockets.forEach(DatagramSocket::close);
     }
 
     @AfterEach

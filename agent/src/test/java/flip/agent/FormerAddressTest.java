@@ -3,6 +3,7 @@ package flip.agent;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
+import flip.agent.net.FreePort;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkEvent;
 import flip.agent.net.SealedEndpoint;
@@ -16,7 +17,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -42,9 +42,7 @@ class FormerAddressTest {
 
     @BeforeEach
     void speakToTheServer() throws Exception {
-        try (ServerSocket free = new ServerSocket(0, 1, OWN)) {
-            at = new InetSocketAddress(OWN, free.getLocalPort());
-        }
+        at = new InetSocketAddress(OWN, FreePort.at(OWN));
         endpoint = SealedEndpoint.bind(loop, at, KeyRing.of("secret"), (from, way, payload) -> {});
         stranger = new DatagramSocket(0, InetAddresses.forString(FORMER));
         addresses =

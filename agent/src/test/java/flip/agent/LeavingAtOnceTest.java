@@ -3,14 +3,13 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.net.InetAddresses;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.disk.DataDir;
 import flip.agent.disk.DataDirRefused;
+import flip.agent.net.FreePort;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,16 +69,10 @@ class LeavingAtOnceTest {
                  "cluster": {"system": {"ip": {
                    "type": "shard", "timeout": 60000, "alive": "up", "down": "down", "data": ["192.168.0.1"]}}}}
                 """
-                        .formatted(folder, freePort()));
+                        .formatted(folder, FreePort.onLoopback()));
         ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Named("flip"), true);
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
         return new Agent(file, ((ReadResult.Accepted) readResult).settings());
-    }
-
-    private static int freePort() throws IOException {
-        try (DatagramSocket socket = new DatagramSocket(0, InetAddresses.forString("127.0.0.1"))) {
-            return socket.getLocalPort();
-        }
     }
 
     private void script(String name, String line) throws IOException {

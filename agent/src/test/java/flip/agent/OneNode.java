@@ -1,6 +1,5 @@
 package flip.agent;
 
-import com.google.common.net.InetAddresses;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -12,6 +11,7 @@ import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
 import flip.agent.health.Plugins;
 import flip.agent.health.ProgramRunner;
+import flip.agent.net.FreePort;
 import flip.agent.orders.ClusterKeys;
 import flip.agent.orders.OrderDesk;
 import flip.agent.orders.ThisHost;
@@ -26,9 +26,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +41,7 @@ final class OneNode {
 
     private final Path folder;
     private final CatalogReader reader;
-    private final int port;
+    private final int port = FreePort.onLoopback();
     private Optional<CatalogCache> catalogs = Optional.empty();
     private volatile Runnable agreedToo = () -> {};
     private final NodeLink link = new NodeLink();
@@ -59,11 +56,6 @@ final class OneNode {
     OneNode(Path folder, CatalogReader reader) {
         this.folder = folder;
         this.reader = reader;
-        try (DatagramSocket free = new DatagramSocket(0, InetAddresses.forString("127.0.0.1"))) {
-            port = free.getLocalPort();
-        } catch (SocketException e) {
-            throw new UncheckedIOException("no port is free", e);
-        }
     }
 
     BlockingQueue<Throwable> broken() {

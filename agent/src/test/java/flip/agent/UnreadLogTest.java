@@ -3,9 +3,8 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.net.InetAddresses;
+import flip.agent.net.FreePort;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,10 +37,7 @@ class UnreadLogTest {
     }
 
     private Process agent() throws IOException {
-        int port;
-        try (DatagramSocket free = new DatagramSocket(0, InetAddresses.forString("127.0.0.1"))) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.onLoopback();
         Path config = folder.resolve("flip.json");
         Files.writeString(
                 config,

@@ -8,16 +8,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
@@ -83,22 +79,8 @@ final class TestPeer implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getByName(literal), port);
     }
 
-    /** Finds a port that is free for UDP and TCP, outside the range that the system gives out. */
     static InetSocketAddress freePort(String host) throws IOException {
-        InetAddress address = InetAddress.getByName(host);
-        IOException refused = new IOException("not tried");
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-            try (DatagramSocket udp = new DatagramSocket(port, address);
-                    ServerSocket tcp = new ServerSocket(port, 1, address)) {
-                if (udp.getLocalPort() == tcp.getLocalPort()) {
-                    return new InetSocketAddress(address, port);
-                }
-            } catch (BindException taken) {
-                refused = taken;
-            }
-        }
-        throw new IOException("no free port at " + host, refused);
+        return address(host, FreePort.at(InetAddress.getByName(host)));
     }
 
     InetSocketAddress at() {

@@ -6,8 +6,9 @@ import com.google.gson.JsonObject;
 import flip.agent.admin.StatusReport;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.net.FreePort;
 import java.io.IOException;
-import java.net.DatagramSocket;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
@@ -50,29 +51,25 @@ final class DatagramRelay implements DemoNetwork {
      */
     DatagramRelay(String reason) throws CommandFailed {
         this.reason = reason;
-        List<DatagramSocket> agents = new ArrayList<>();
         try {
             selector = Selector.open();
             for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
-                DatagramSocket agent =
-                        new DatagramSocket(
-                                new InetSocketAddress(InetAddresses.forString(AGENTS), 0));
-                agents.add(agent);
+                int port = FreePort.onLoopback();
                 DatagramChannel channel = DatagramChannel.open();
                 channel.bind(
                         new InetSocketAddress(
-                                InetAddresses.forString(publicAddress(server)),
-                                agent.getLocalPort()));
+                                InetAddresses.forString(publicAddress(server)), port));
                 channel.configureBlocking(false);
-                channel.register(selector, SelectionKey.OP_READ, agent.getLocalSocketAddress());
-                ports.add(agent.getLocalPort());
+                channel.register(
+                        selector,
+                        SelectionKey.OP_READ,
+                        new InetSocketAddress(InetAddresses.forString(AGENTS), port));
+                ports.add(port);
             }
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw new CommandFailed(
                     ExitCode.FAILED,
                     "cannot listen on the loopback addresses 127.0.1.*: " + e.getMessage());
-        } finally {
-            agents.forEach(DatagramSocket::close); // The agents take the ports over.
         }
         Thread thread = new Thread(this::pass, "flip-demo-relay");
         thread.setDaemon(true);

@@ -17,6 +17,7 @@ import flip.agent.cli.doctor.Finding.Level;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.net.FreePort;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,9 +56,7 @@ class DoctorCommandTest {
         script("down");
         script("ip_driver");
         Files.createDirectories(folder.resolve("data"));
-        try (DatagramSocket free = new DatagramSocket(0, InetAddresses.forString("127.0.0.1"))) {
-            port = free.getLocalPort();
-        }
+        port = FreePort.onLoopback();
     }
 
     @Test
