@@ -66,7 +66,7 @@ final class ClusterSwitch {
     /** Joins another cluster, unless this server's file would then replace its configuration. */
     private void join(View other, Effects effects) {
         String reason = "a quorum of the voters belongs to another cluster than this server";
-        long here = self.knownConfigs().fileVersion();
+        long here = self.knownConfigs().file().file().version();
         long there = other.configVersion().version();
         if (here <= there || other.succeeds(self.knownView())) {
             begin(reason, Optional.empty(), effects);

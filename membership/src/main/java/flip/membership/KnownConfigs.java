@@ -1,5 +1,6 @@
 package flip.membership;
 
+import com.google.common.collect.Sets;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Moment;
@@ -108,9 +109,17 @@ final class KnownConfigs {
         return known.isFormed() && own.file().version() > latest.file().version() ? own : latest;
     }
 
-    /** Version of the own file. */
-    long fileVersion() {
-        return own.file().version();
+    /** This server's own file. */
+    ClusterConfig file() {
+        return own;
+    }
+
+    /**
+     * Voters of the own file that the configuration in force does not list. Either they were
+     * removed, or the file and the state on the disk are of two clusters.
+     */
+    Set<ServerId> votersOnlyInFile() {
+        return Sets.difference(own.roster().voters(), latest.roster().ids());
     }
 
     /**

@@ -1,11 +1,13 @@
 package flip.membership;
 
+import com.google.common.collect.Comparators;
 import flip.membership.protocol.Header.Wants;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -24,6 +26,7 @@ final class LocalIncarnation {
 
     private final LocalServer self;
     private final Moment startedAt;
+    private final Duration foreignClusterWait;
     private final LeaseHolder leaseHolder;
     private Phase phase = Phase.RELEASING;
     private long number;
@@ -51,6 +54,7 @@ final class LocalIncarnation {
     LocalIncarnation(LocalServer self, Moment now) {
         this.self = self;
         startedAt = now;
+        foreignClusterWait = self.foreignClusterWait();
         leaseHolder = new LeaseHolder(self);
     }
 
@@ -111,8 +115,9 @@ final class LocalIncarnation {
     }
 
     private Moment matureAt() {
+        Duration wait = needed ? Duration.ZERO : self.timing().mature();
         return Moment.later(
-                needed ? startedAt : startedAt.plus(self.timing().mature()), exclusionsKnownAt);
+                startedAt.plus(Comparators.max(wait, foreignClusterWait)), exclusionsKnownAt);
     }
 
     /** Notes that nobody else can have some data, so that {@code mature} does not count. */

@@ -16,6 +16,7 @@ import flip.membership.protocol.View;
 import flip.membership.wire.Wire;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -195,18 +196,36 @@ record LocalServer(
 
     /**
      * Returns whether a quorum of the voters is reached and belongs to that cluster. Before this
-     * server has a view, the voters are those of its file.
+     * server has a view, the voters are those of its file. Later they are those of the view, or
+     * those that only the file lists.
      */
     boolean isQuorumIn(Moment now, long clusterId) {
         View known = knownView();
-        ClusterConfig file = knownConfigs.latest();
-        long found =
-                (known.isFormed() ? known.voters() : file.roster().voters())
-                        .stream()
-                                .filter(voter -> members.current(voter).clusterId() == clusterId)
-                                .filter(voter -> isReached(now, voter))
-                                .count();
-        return found >= (known.isFormed() ? known.quorum() : file.quorum());
+        if (!known.isFormed()) {
+            ClusterConfig file = knownConfigs.latest();
+            return reachedIn(now, clusterId, file.roster().voters()) >= file.quorum();
+        }
+        return reachedIn(now, clusterId, known.voters()) >= known.quorum()
+                || reachedIn(now, clusterId, knownConfigs.votersOnlyInFile())
+                        >= knownConfigs.file().quorum();
+    }
+
+    private long reachedIn(Moment now, long clusterId, Set<ServerId> servers) {
+        return servers.stream()
+                .filter(server -> members.current(server).clusterId() == clusterId)
+                .filter(server -> isReached(now, server))
+                .count();
+    }
+
+    /**
+     * Time for which a server that starts listens for the cluster of its file, before it comes up
+     * in the cluster of its disk. The time is zero unless the file may be of another cluster.
+     */
+    Duration foreignClusterWait() {
+        ClusterConfig file = knownConfigs.file();
+        return knownConfigs.votersOnlyInFile().size() >= file.quorum()
+                ? file.timing().longestBinding().multipliedBy(2)
+                : Duration.ZERO;
     }
 
     /** Longest time within which a reached member should answer. */

@@ -13,6 +13,8 @@ class ForeignClusterTest {
             Files.of(1, Conversation.quick(), "a", "b", "c", "n");
     private static final ClusterConfig TWELFTH =
             Files.of(12, Conversation.quick(), "a", "b", "c", "n");
+    private static final ClusterConfig WITH_X =
+            Files.of(2, Conversation.quick(), "a", "b", "c", "n", "x");
 
     private final Conversation cluster =
             new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c", "n");
@@ -66,6 +68,48 @@ class ForeignClusterTest {
         assertThat(cluster.isRunning("n")).isFalse();
         assertThat(cluster.noticesWith("would replace their version 1: copy their file"))
                 .hasSize(1);
+    }
+
+    /** The server x was the only voter of its cluster. The healthy one has added it since. */
+    private void addAFormerSoleVoter() {
+        cluster.file("x", Files.of(12, Conversation.quick(), "x")).start("x").runFor(LONG);
+        cluster.crash("x").start("a", "b", "c").runFor(LONG);
+        cluster.offers("a", WITH_X);
+        cluster.runFor(LONG).file("x", WITH_X);
+    }
+
+    @Test
+    void aServerThatIsAQuorumAloneNeverRunsItsOldCluster() {
+        addAFormerSoleVoter();
+
+        cluster.start("x").runUntil(() -> cluster.isRunning("x") && cluster.isLeased("x"));
+
+        assertThat(cluster.get("x").view().clusterId())
+                .isEqualTo(cluster.get("a").view().clusterId());
+        assertThat(cluster.noticesWith("x starts anew: a quorum of the voters belongs")).hasSize(1);
+    }
+
+    /** The file may be an old one, with voters that were removed. */
+    @Test
+    void aServerThatHearsNoVoterOfItsFileRunsItsOwnCluster() {
+        addAFormerSoleVoter();
+        cluster.crash("a", "b", "c");
+
+        cluster.start("x").runFor(Duration.ofSeconds(1));
+
+        assertThat(cluster.isLeased("x")).isTrue();
+        assertThat(version("x")).isEqualTo(12);
+    }
+
+    @Test
+    void aServerThatHasALeaseStaysInItsCluster() {
+        addAFormerSoleVoter();
+        cluster.crash("a", "b", "c").start("x").runFor(LONG);
+
+        cluster.start("a", "b", "c").runFor(LONG);
+
+        assertThat(version("x")).isEqualTo(12);
+        assertThat(cluster.noticesWith("x runs in another cluster")).hasSize(3);
     }
 
     @Test

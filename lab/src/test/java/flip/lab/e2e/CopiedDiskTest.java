@@ -5,6 +5,7 @@ import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A second machine that runs with a copy of the `data_dir` of a server. */
+/** A machine that runs with a wrong `data_dir`: a copy of a server's, or one of another cluster. */
 @NeedsNamespaces
 class CopiedDiskTest {
     private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
@@ -47,6 +48,33 @@ class CopiedDiskTest {
         scene.awaitTable(Scene.FLIP_HAS_BOTH);
         scene.bootAndStart("flip1");
         scene.awaitTable(ALL_UP);
+    }
+
+    @Test
+    void theOnlyVoterOfAnotherClusterJoinsAndNeverTakesItsOldAddress() {
+        String former = "192.168.0.9";
+        ClusterFile file =
+                scene.cluster(
+                        List.of("flip", "flip1", "flip2", "old"),
+                        List.of(FIRST, SECOND),
+                        hosts -> ClusterFile.documented(hosts, Timings.DOCUMENTED));
+        ClusterFile alone = ClusterFile.bare(Timings.SHORT);
+        alone.json().addProperty("version", 12);
+        alone.server(scene.host("old"), true);
+        alone.addresses(former);
+        Daemon old = scene.agents().start("old", "old", alone);
+        await().atMost(PATIENCE).until(() -> !scene.lab().timeline().holders(former).isEmpty());
+        old.signal(Daemon.TERM);
+        assertThat(old.awaitEnd(PATIENCE)).isTrue();
+        file.server(scene.host("old"), false).addProperty("voter", false);
+        List.of("flip", "flip1", "flip2").forEach(scene.agents()::start);
+        scene.awaitTable(ALL_UP);
+        long joinedAt = System.nanoTime();
+
+        scene.agents().start("old");
+
+        scene.awaitStatus("flip", status -> status.stateOf("old").equals("up"));
+        assertThat(scene.lab().timeline().since(joinedAt)).isEmpty();
     }
 
     /** There it hears what the others send to that server. */
