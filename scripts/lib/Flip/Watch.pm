@@ -37,7 +37,7 @@ sub new {
         lines => $lines, addresses => Flip::Addresses->new, links => Flip::Netlink->new(Flip::Netlink::ROUTE),
         places => {}, questions => {}, by_address => {}, ears => {}, deaf => {},
         look_at => 0, own => {}, own_until => 0, leave_until => 0, asked => 1, listen_at => 0, reported_at => 0,
-        reports => 0, reports_until => 0,
+        reports => 0, reports_until => 0, waiting => {}, waiting_until => 0,
     }, $class;
     $self->{addresses}->listen;
     # If that fails, the agent looks by itself now and then.
@@ -64,6 +64,7 @@ sub run {
         my $now = Flip::Clock::now();
         $self->{listen_at} = 0 if $self->{listen_at} <= $now;
         $self->listen($now) if $news || %{$self->{questions}}; # An answer may have come meanwhile.
+        $self->report_waiting($now);
         $self->look($now) if $self->{look_at} <= $now;
         $self->announce_due($now);
         $self->{contacts}->due($now);
@@ -94,7 +95,8 @@ sub seconds_to_wait {
     my ($self) = @_;
     return unless %{$self->{places}} || defined $self->{contacts}->due_at;
     my @questions = map { @$_{qw(next_at free_at)} } values %{$self->{questions}};
-    my ($first) = sort { $a <=> $b } $self->{look_at}, $self->{listen_at} || (), $self->announcing_at, $self->{contacts}->due_at, @questions;
+    my @pauses = grep { $_ } @$self{qw(listen_at waiting_until)};
+    my ($first) = sort { $a <=> $b } $self->{look_at}, @pauses, $self->announcing_at, $self->{contacts}->due_at, @questions;
     my $left = $first - Flip::Clock::now();
     return $left > 0 ? $left / 1000 : 0;
 }
@@ -190,7 +192,7 @@ sub hear_of {
 sub unwatch {
     my ($self, $name) = @_;
     my $place = delete $self->{places}{$name} // return;
-    delete $self->{questions}{$name};
+    delete $self->{$_}{$name} for qw(questions waiting);
     delete $self->{contacts}{tickled}{$name};
     $self->{greetings}->end($place);
     my ($interface, $bytes) = @$place{qw(interface bytes)};
@@ -259,14 +261,32 @@ sub consider {
             @$question{qw(mac free_at)} = ($mac, $now + FREE_AFTER);
             next;
         }
-        my $told = $self->{places}{$name}{told} //= {};
-        delete @$told{grep { $told->{$_} <= $now - TOLD_PERIOD } keys %$told};
-        next if exists $told->{$mac} || keys %$told >= MOST_RIVALS;
-        @$self{qw(reports reports_until)} = (0, $now + TOLD_PERIOD) if $self->{reports_until} <= $now;
-        next if ++$self->{reports} > MOST_REPORTS;
-        $told->{$mac} = $now;
-        $self->{lines}->say('rival', $name, shown($mac));
+        $self->report($now, $name, $mac);
     }
+}
+
+# Reports a rival. Beyond the limits, the latest claim of an address waits. If it were dropped, the clients would stay with the rival.
+sub report {
+    my ($self, $now, $name, $mac) = @_;
+    my $told = $self->{places}{$name}{told} //= {};
+    delete @$told{grep { $told->{$_} <= $now - TOLD_PERIOD } keys %$told};
+    @$self{qw(reports reports_until)} = (0, $now + TOLD_PERIOD) if $self->{reports_until} <= $now;
+    if (exists $told->{$mac} || keys %$told >= MOST_RIVALS || ++$self->{reports} > MOST_REPORTS) {
+        $self->{waiting}{$name} = $mac;
+        $self->{waiting_until} ||= $now + TOLD_PERIOD;
+        return;
+    }
+    delete $self->{waiting}{$name};
+    $told->{$mac} = $now;
+    $self->{lines}->say('rival', $name, shown($mac));
+}
+
+sub report_waiting {
+    my ($self, $now) = @_;
+    return if !$self->{waiting_until} || $self->{waiting_until} > $now;
+    $self->{waiting_until} = 0;
+    my %waiting = %{$self->{waiting}};
+    $self->report($now, $_, $waiting{$_}) for keys %waiting;
 }
 
 sub shown { return join ':', map { sprintf '%02x', ord } split //, $_[0] }

@@ -107,6 +107,22 @@ class WatchTest {
         assertThat(watch.nextWithin(A_WHILE)).isEmpty();
     }
 
+    /** Otherwise the rival has the last word, and keeps the clients. */
+    @ParameterizedTest
+    @ValueSource(strings = {ADDRESS, SIX})
+    void aRepeatedClaimIsReportedLater(String held) {
+        SpokenDriver watch = start(Map.of());
+        watch.say("watch ip " + held + " " + ON_ETH0);
+        watch.awaitHeard();
+        stranger.claims(address(held));
+        String report = watch.next();
+
+        stranger.claims(address(held));
+
+        assertThat(watch.next()).startsWith("rival ").isEqualTo(report);
+        assertThat(watch.nextWithin(A_WHILE.multipliedBy(2))).isEmpty();
+    }
+
     /** It announces nothing, but whoever asks gets its answer, too. */
     @ParameterizedTest
     @CsvSource({ADDRESS + ", lo", SIX + ", " + Host.INTERFACE})
