@@ -6,6 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Stock of named pipes in a private folder of this agent. They are made in batches, because one
@@ -28,6 +30,7 @@ final class PipePool {
 
     private final Path parent;
     private final Queue<Path> stock = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean sweepIsDue = new AtomicBoolean();
     private volatile Optional<UserPrincipal> user = Optional.empty();
 
     // The fields below are guarded by this.
@@ -54,12 +57,18 @@ final class PipePool {
         }
     }
 
-    /** Refills a stock that runs low, so that no urgent run has to. */
-    synchronized void topUp() {
+    /**
+     * Does the work that no urgent run should do: refills a stock that runs low, and deletes old
+     * folders. Any user can make the latter last for minutes, so nothing may wait for the caller.
+     */
+    void topUp() {
         try {
             fill(stock.isEmpty() ? 0 : BATCH / 2); // An empty one may have been deleted for good.
         } catch (IOException e) {
             // The run that finds no pipe tries again, and reports the reason.
+        }
+        if (sweepIsDue.getAndSet(false)) {
+            sweep();
         }
     }
 
@@ -113,7 +122,7 @@ final class PipePool {
             Path another = Files.createTempDirectory(parent, PREFIX);
             folder = Optional.of(another);
             user = Optional.of(Files.getOwner(another));
-            sweep();
+            sweepIsDue.set(true);
         }
         return folder.get();
     }
@@ -127,8 +136,8 @@ final class PipePool {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path each : all) {
                 // The age first: the name of an owner takes much longer to find.
-                if (each.toFile().lastModified() < Instant.now().minus(UNUSED).toEpochMilli()
-                        && isOurs(each)) {
+                FileTime used = Files.getLastModifiedTime(each, LinkOption.NOFOLLOW_LINKS);
+                if (used.toInstant().isBefore(Instant.now().minus(UNUSED)) && isOurs(each)) {
                     delete(each);
                 }
             }

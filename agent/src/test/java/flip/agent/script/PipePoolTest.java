@@ -40,15 +40,15 @@ class PipePoolTest {
 
     @Test
     void onlyFoldersOfKilledAgentsAreDeleted() throws IOException {
-        Path left = Files.createDirectory(parent.resolve("flip-scripts-of-the-killed"));
-        Files.createFile(left.resolve("7"));
-        Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+        leaveAFolder();
         Path used = new PipePool(parent).take();
         Path elsewhere = Files.createDirectory(parent.resolve("elsewhere"));
         Files.createFile(elsewhere.resolve("7"));
         Files.createSymbolicLink(parent.resolve("flip-scripts-link"), elsewhere);
 
-        Path own = parent.relativize(new PipePool(parent).take()).getName(0);
+        PipePool pipes = new PipePool(parent);
+        Path own = parent.relativize(pipes.take()).getName(0);
+        pipes.topUp();
 
         assertThat(parent.toFile().list())
                 .containsExactlyInAnyOrder(
@@ -58,6 +58,16 @@ class PipePoolTest {
                         "flip-scripts-link");
         assertThat(used).exists();
         assertThat(elsewhere.resolve("7")).exists();
+    }
+
+    /** Any user can make that search last for minutes, with many files or slow links. */
+    @Test
+    void noRunWaitsForTheSearchForOldFolders() throws IOException {
+        Path left = leaveAFolder();
+
+        new PipePool(parent).take();
+
+        assertThat(left).exists();
     }
 
     @Test
@@ -89,5 +99,12 @@ class PipePoolTest {
 
             assertThat(pipe.getParent()).isNotEmptyDirectory();
         }
+    }
+
+    private Path leaveAFolder() throws IOException {
+        Path left = Files.createDirectory(parent.resolve("flip-scripts-of-the-killed"));
+        Files.createFile(left.resolve("7"));
+        Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+        return left;
     }
 }
