@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,9 +76,16 @@ final class PipePool {
     /**
      * Hosts clean folders for temporary files. Then any user can put links in the place of ours.
      */
-    private boolean isOurs(Path folder) throws IOException {
-        return Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
-                && user.equals(Optional.of(Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS)));
+    private boolean isOurs(Path folder) {
+        try {
+            // One look for both. Between two, a user could exchange a folder for a link of root.
+            PosixFileAttributes found =
+                    Files.readAttributes(
+                            folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return found.isDirectory() && user.equals(Optional.of(found.owner()));
+        } catch (IOException e) {
+            return false; // The folder is gone, or out of reach.
+        }
     }
 
     /** Makes a batch, unless the stock has so many pipes. */
