@@ -1,14 +1,18 @@
 package flip.agent.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +75,22 @@ class PipePoolTest {
     }
 
     @Test
+    void aBrokenLinkDoesNotEndTheSearchForOldFolders() throws IOException {
+        Path left = Files.move(leaveAFolder(), parent.resolve("flip-scripts-first"));
+        for (int i = 0; i < 100; i++) {
+            Files.createSymbolicLink(parent.resolve("flip-scripts-" + i), Path.of("nowhere"));
+        }
+        Path last = leaveAFolder();
+        PipePool pipes = new PipePool(parent);
+
+        pipes.take();
+        pipes.topUp();
+
+        assertThat(left).doesNotExist();
+        assertThat(last).doesNotExist();
+    }
+
+    @Test
     void aLinkInThePlaceOfTheFolderIsNeverFollowed() throws IOException {
         PipePool used = new PipePool(parent);
         PipePool deleted = new PipePool(parent);
@@ -88,6 +108,27 @@ class PipePoolTest {
         assertThat(victim.toFile().list()).containsExactly("1");
     }
 
+    /** Both looked right once: the user's folder was a folder, and the link belonged to root. */
+    @Test
+    void aFolderThatAUserExchangesForALinkOfRootIsNeverOurs() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        PipePool pipes = new PipePool(parent);
+        Path place = pipes.take().resolveSibling("");
+        Path foreign = Files.move(place, parent.resolve("foreign"));
+        Files.setAttribute(foreign, "unix:uid", 4242);
+        Path victim = Files.createDirectory(parent.resolve("victim"));
+        Path file = Files.createFile(victim.resolve("flip.json"));
+        Path link = Files.createSymbolicLink(parent.resolve("link"), victim);
+
+        Future<?> user = ForkJoinPool.commonPool().submit(() -> exchange(place, foreign, link));
+        while (!user.isDone()) {
+            pipes.delete();
+        }
+
+        assertThat(file).exists();
+        assertThat(user).succeedsWithin(Duration.ZERO);
+    }
+
     @Test
     void aStockThatIsToppedUpNeverRunsOut() throws IOException {
         PipePool pipes = new PipePool(parent);
@@ -99,6 +140,18 @@ class PipePoolTest {
 
             assertThat(pipe.getParent()).isNotEmptyDirectory();
         }
+    }
+
+    /** Puts each file in that place in turn, often enough to hit a gap between two system calls. */
+    private static int exchange(Path place, Path... files) throws IOException {
+        int rounds = 20_000;
+        for (int round = 0; round < rounds; round++) {
+            for (Path file : files) {
+                Files.move(file, place, StandardCopyOption.ATOMIC_MOVE);
+                Files.move(place, file, StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        return rounds;
     }
 
     private Path leaveAFolder() throws IOException {
