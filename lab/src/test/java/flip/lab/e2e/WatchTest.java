@@ -52,6 +52,13 @@ class WatchTest {
         return watch;
     }
 
+    private SpokenDriver watching(String address) {
+        SpokenDriver watch = start(Map.of());
+        watch.say("watch ip " + address + " " + ON_ETH0);
+        watch.awaitHeard();
+        return watch;
+    }
+
     private void holds(String address) {
         one().namespace().ip("addr", "add", address, "dev", Host.INTERFACE, "nodad");
     }
@@ -111,9 +118,7 @@ class WatchTest {
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void aRepeatedClaimIsReportedLater(String held) {
-        SpokenDriver watch = start(Map.of());
-        watch.say("watch ip " + held + " " + ON_ETH0);
-        watch.awaitHeard();
+        SpokenDriver watch = watching(held);
         stranger.claims(address(held));
         String report = watch.next();
 
@@ -163,9 +168,7 @@ class WatchTest {
     void ownAnnouncementsThatComeBackAreNoRival(String held) {
         one().namespace().ip("link", "add", "v1", "type", "veth", "peer", "name", "v2");
         String another = one().namespace().run("cat", "/sys/class/net/v2/address").strip();
-        SpokenDriver watch = start(Map.of());
-        watch.say("watch ip " + held + " " + ON_ETH0);
-        watch.awaitHeard();
+        SpokenDriver watch = watching(held);
 
         stranger.claims(address(held), Stranger.hardware(one()));
         stranger.claims(address(held), another);
@@ -177,9 +180,7 @@ class WatchTest {
 
     @Test
     void ofManyRivalsSomeAreReported() {
-        SpokenDriver watch = start(Map.of());
-        watch.say("watch ip " + ADDRESS + " " + ON_ETH0);
-        watch.awaitHeard();
+        SpokenDriver watch = watching(ADDRESS);
 
         long begun = System.nanoTime();
         for (int each = 10; each < 60; each++) {
