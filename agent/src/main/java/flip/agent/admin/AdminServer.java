@@ -63,13 +63,17 @@ public final class AdminServer implements AutoCloseable {
         this.listening = listening;
     }
 
-    /** Listens at the first path that works. Logs a line when that is not the first of the list. */
+    /**
+     * Listens at the first path that works. Logs a line when that is not the first of the list. The
+     * last path is trusted: it is in data_dir, which has checks of its own.
+     */
     public static AdminServer bind(List<Path> sockets, AdminSource source) throws AdminRefused {
         AdminRefused refused = new AdminRefused("no path is set for the management socket");
         for (int at = 0; at < sockets.size(); at++) {
             Path socket = sockets.get(at);
             try {
-                AdminServer server = bind(socket, source);
+                AdminSocket.prepare(socket, sockets.get(sockets.size() - 1).toAbsolutePath());
+                AdminServer server = listen(socket, source);
                 if (at > 0) {
                     log.info("{}; meanwhile {} is used", refused.getMessage(), socket);
                 }
@@ -83,7 +87,10 @@ public final class AdminServer implements AutoCloseable {
 
     /** Listens at this path. */
     public static AdminServer bind(Path socket, AdminSource source) throws AdminRefused {
-        AdminSocket.prepare(socket);
+        return bind(List.of(socket), source);
+    }
+
+    private static AdminServer listen(Path socket, AdminSource source) throws AdminRefused {
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("flip-admin", true), NioIoHandler.newFactory());

@@ -1,5 +1,6 @@
 package flip.agent.admin;
 
+import flip.agent.config.FileAccess;
 import flip.agent.config.Settings;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,8 +24,12 @@ final class AdminSocket {
 
     private AdminSocket() {}
 
-    /** Creates the folder, and removes the socket of an agent that was killed. */
-    static void prepare(Path socket) throws AdminRefused {
+    /**
+     * Creates the folder, and removes the socket of an agent that was killed.
+     *
+     * @param trusted an absolute path. The folders on the way to it are not checked
+     */
+    static void prepare(Path socket, Path trusted) throws AdminRefused {
         if (socket.toString().getBytes(StandardCharsets.UTF_8).length
                 > Settings.LONGEST_SOCKET_BYTES) {
             throw new AdminRefused(
@@ -37,12 +42,7 @@ final class AdminSocket {
         }
         Path folder = Optional.ofNullable(socket.toAbsolutePath().getParent()).orElse(socket);
         try {
-            if (!Files.isDirectory(folder)) {
-                Files.createDirectories(
-                        folder,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwxr-x---")));
-            }
+            makeFolder(folder, trusted);
             if (!Files.isWritable(folder)) {
                 throw refused(socket, "the folder " + folder + " cannot be written by this user");
             }
@@ -55,6 +55,37 @@ final class AdminSocket {
     }
 
     /**
+     * Creates a folder and those above it, from the root down. Below a folder such as /tmp, another
+     * user may have been first. That user could lead all later steps to any file.
+     */
+    private static void makeFolder(Path folder, Path trusted) throws IOException {
+        Path parent = folder.getParent();
+        if (parent == null) {
+            return;
+        }
+        makeFolder(parent, trusted);
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(
+                    folder,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwxr-x---")));
+        }
+        if (!trusted.startsWith(folder)
+                && FileAccess.of(parent).filter(FileAccess::isWrittenByOthers).isPresent()
+                && !isOwnFolder(folder)) {
+            throw new IOException(folder + " is a link, or belongs to another user");
+        }
+    }
+
+    /** Checks the owner first: in a sticky folder, no other user can exchange a file of ours. */
+    private static boolean isOwnFolder(Path folder) {
+        return FileAccess.of(folder, LinkOption.NOFOLLOW_LINKS)
+                        .filter(found -> !found.isForeign())
+                        .isPresent()
+                && Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /**
      * Creates a private folder beside the socket. A new socket may be opened by everybody, so it is
      * made there, where nobody else gets at it.
      */
@@ -64,7 +95,7 @@ final class AdminSocket {
                         .resolveSibling("." + Long.toString(ProcessHandle.current().pid(), 36));
         try {
             // A killed agent with the same process id may have left them.
-            if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+            if (isOwnFolder(folder)) {
                 Files.deleteIfExists(folder.resolve(PRIVATE_NAME));
             }
             Files.deleteIfExists(folder);
