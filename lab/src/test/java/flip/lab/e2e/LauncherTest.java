@@ -78,6 +78,34 @@ class LauncherTest {
         assertThat(ran.output().lines()).anyMatch(line -> line.startsWith("PATH=/"));
     }
 
+    /** The list of the archive names classes that some versions of Java do not have. */
+    @Test
+    void theArchiveTakesNoClassFromTheCurrentFolder() throws Exception {
+        Path flip =
+                Files.copy(LAUNCHER, Files.createDirectory(folder.resolve("bin")).resolve("flip"));
+        Path lib = Files.createDirectory(folder.resolve("lib"));
+        Files.copy(LAUNCHER.resolveSibling("../agent/target/flip.jar"), lib.resolve("flip.jar"));
+        Files.writeString(lib.resolve("classes.txt"), "flip/agent/Main\nflip/lab/e2e/Netns\n");
+        Path current = LAUNCHER.resolveSibling("../lab/target/classes");
+        assertThat(current.resolve("flip/lab/e2e/Netns.class")).exists();
+        Path loaded = folder.resolve("loaded");
+
+        Outcome outcome =
+                outcome(
+                        start(
+                                List.of("env", "-C", current.toString(), flip.toString(), "help"),
+                                Map.of(
+                                        "FLIP_ARCHIVE",
+                                        "now",
+                                        "_JAVA_OPTIONS",
+                                        "-Xlog:class+load:file=" + loaded)));
+
+        assertThat(outcome.code()).as(outcome.said()).isZero();
+        // The second Java process renames the log of the first.
+        assertThat(folder.resolve("loaded.0")).content().doesNotContain("flip.lab.e2e.Netns");
+        assertThat(loaded).content().contains("flip.agent.Main source: shared objects file");
+    }
+
     @Test
     void javaTakesThePlaceOfTheShellWithTheArgumentsAsTheyWere() throws Exception {
         javaHome(
