@@ -83,7 +83,7 @@ class AdminSocketTest {
     void nothingIsDeletedInAFolderThatOnlyLooksLeftOver() throws IOException {
         Path socket = shared.resolve("flip.sock");
         Path file = Files.createFile(AdminSocket.privatePath(socket));
-        givenAway(file.getParent());
+        givenAway(file.resolveSibling(""));
 
         assertThatThrownBy(() -> AdminSocket.privatePath(socket)).isInstanceOf(AdminRefused.class);
         assertThat(file).exists();
