@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import flip.agent.config.HostSyntax;
+import flip.agent.host.HostNames;
 import flip.agent.net.SealedEndpoint;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
@@ -15,7 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -107,11 +108,11 @@ final class ServerAddresses implements AutoCloseable {
 
     /** Looks up the address of one host, and waits for it. */
     static InetAddress lookUp(String host, boolean preferIpv4) throws UnknownHostException {
-        InetAddress[] all = InetAddress.getAllByName(host);
-        return Arrays.stream(all)
+        List<InetAddress> all = HostNames.SYSTEM.lookUp(host);
+        return all.stream()
                 .filter(address -> address instanceof Inet4Address == preferIpv4)
                 .findFirst()
-                .orElse(all[0]);
+                .orElse(all.get(0));
     }
 
     /** Takes the roster that is in force now. Only on the event loop. */

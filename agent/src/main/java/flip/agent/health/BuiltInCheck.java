@@ -2,10 +2,10 @@ package flip.agent.health;
 
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
+import flip.agent.host.HostNames;
 import flip.agent.host.Interfaces;
 import flip.systems.catalog.HealthCheck;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +38,9 @@ final class BuiltInCheck {
                 case PROCESS -> unless(isRunning(), "no such process runs");
                 case PING ->
                         unless(
-                                InetAddress.getByName(target)
+                                HostNames.SYSTEM
+                                        .lookUp(target)
+                                        .get(0)
                                         .isReachable(
                                                 Ints.saturatedCast(check.timeout().toMillis())),
                                 "no answer");

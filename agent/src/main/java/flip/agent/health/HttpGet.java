@@ -1,5 +1,6 @@
 package flip.agent.health;
 
+import flip.agent.host.HostNames;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,8 +60,8 @@ final class HttpGet {
 
     /** An interrupt closes the socket of a channel, unlike a plain one. */
     static Socket connect(URI url, int port) throws IOException {
-        return SocketChannel.open(new InetSocketAddress(InetAddress.getByName(url.getHost()), port))
-                .socket();
+        InetAddress address = HostNames.SYSTEM.lookUp(url.getHost()).get(0);
+        return SocketChannel.open(new InetSocketAddress(address, port)).socket();
     }
 
     private static Socket secured(Socket plain, String host) throws IOException {

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** One health check, which tries again and again on a thread of its own. */
 final class RunningCheck {
-    /** Most tries that have not ended. A try may hang for ever, on a disk or a name server. */
+    /** Most tries that have not ended. A try may hang for ever, on a disk. */
     private static final int MOST_OPEN = 8;
 
     private final Semaphore open = new Semaphore(MOST_OPEN);

@@ -1,5 +1,6 @@
 package flip.agent.host;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -16,6 +18,9 @@ public final class SystemPrograms {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private static final int LIMIT_OUTPUT_BYTES = 256 * 1024;
+
+    private static final ThreadFactory READERS =
+            new ThreadFactoryBuilder().setNameFormat("flip-program").setDaemon(true).build();
 
     private SystemPrograms() {}
 
@@ -43,10 +48,20 @@ public final class SystemPrograms {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             String path = builder.environment().getOrDefault("PATH", "/usr/bin:/bin");
             builder.environment().put("PATH", path + ":/usr/sbin:/sbin");
-            Process process = builder.start();
+            return ended(command, builder.start());
+        } catch (IOException e) {
+            return new Ended(127, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Ended ended(List<String> command, Process process) throws IOException {
+        try {
             process.getOutputStream().close();
+            // Not the common pool: a few programs that hang would fill it.
             CompletableFuture<String> output =
-                    CompletableFuture.supplyAsync(() -> read(process.getInputStream()));
+                    CompletableFuture.supplyAsync(
+                            () -> read(process.getInputStream()),
+                            task -> READERS.newThread(task).start());
             if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
                 return new Ended(
@@ -58,9 +73,8 @@ public final class SystemPrograms {
             return new Ended(124, command.get(0) + " left something behind that holds its output");
         } catch (ExecutionException e) {
             throw new AssertionError("reading its output fails in words", e);
-        } catch (IOException e) {
-            return new Ended(127, String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
+            process.destroy();
             Thread.currentThread().interrupt();
             return new Ended(130, "interrupted");
         }

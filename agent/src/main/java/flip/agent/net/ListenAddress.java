@@ -1,10 +1,11 @@
 package flip.agent.net;
 
 import com.google.common.net.InetAddresses;
+import flip.agent.host.HostNames;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Arrays;
+import java.util.List;
 
 /** Address on which an agent listens. */
 public final class ListenAddress {
@@ -16,11 +17,11 @@ public final class ListenAddress {
      * writes it.
      */
     public static InetAddress of(String host) throws UnknownHostException {
-        InetAddress[] found = InetAddress.getAllByName(host);
+        List<InetAddress> found = HostNames.SYSTEM.lookUp(host);
         if (InetAddresses.isInetAddress(host) || host.equals("localhost")) {
-            return found[0];
+            return found.get(0);
         }
-        boolean ipv4 = Arrays.stream(found).anyMatch(Inet4Address.class::isInstance);
+        boolean ipv4 = found.stream().anyMatch(Inet4Address.class::isInstance);
         return InetAddresses.forString(ipv4 ? "0.0.0.0" : "::");
     }
 }

@@ -4,11 +4,11 @@ import flip.agent.admin.StatusReport;
 import flip.agent.admin.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.config.Settings;
+import flip.agent.host.HostNames;
 import flip.agent.net.ListenAddress;
 import flip.membership.protocol.Server;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,8 @@ final class MembersCheck {
         String where = server.host() + " port " + server.port();
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(
-                    new InetSocketAddress(InetAddress.getByName(server.host()), server.port()));
+                    new InetSocketAddress(
+                            HostNames.SYSTEM.lookUp(server.host()).get(0), server.port()));
             return Finding.ok(
                     check, "there is a route to " + where + "; only a running agent knows more");
         } catch (IOException | IllegalArgumentException e) {
