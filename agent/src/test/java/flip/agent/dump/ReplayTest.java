@@ -60,6 +60,22 @@ class ReplayTest {
     }
 
     @Test
+    void aDumpHasNoControlCharacters() throws Exception {
+        String hostile = "a\033[H\007\u009b\u202e";
+        Alone alone = new Alone(stepRecorder, 17);
+        alone.runs(SOME_STEPS);
+        alone.happens(new Event.Lost("s", "1", hostile));
+        Path file = dump(hostile);
+
+        try (GZIPInputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                    .doesNotContainPattern("[\033\007\u009b\u202e]")
+                    .containsPattern("> tell .*a.\\[H");
+        }
+        assertThat(replay(file)).as("%s", told).isEqualTo(Verdict.EQUAL);
+    }
+
+    @Test
     void aNewNodeStartsAnEmptyRecording() throws Exception {
         new Alone(stepRecorder, 17).runs(SOME_STEPS);
         new Alone(stepRecorder, 18).runs(3);
