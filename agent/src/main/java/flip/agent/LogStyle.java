@@ -1,5 +1,6 @@
 package flip.agent;
 
+import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
 import flip.agent.config.FlipVersion;
@@ -18,6 +19,7 @@ import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 
 /** Form and level of the log. Each line goes to standard output as a whole. */
 final class LogStyle extends Handler {
@@ -31,6 +33,12 @@ final class LogStyle extends Handler {
     /** The journal has the time itself, and takes the severity from these (sd-daemon(3)). */
     private static final ImmutableMap<Level, String> JOURNAL =
             ImmutableMap.of(Level.SEVERE, "<3>", Level.WARNING, "<4>", Level.INFO, "<6>");
+
+    /**
+     * The journal cuts a line at 48 KB, and takes a severity from the start of the rest. So a long
+     * text of another server could raise an emergency, which goes to all terminals.
+     */
+    private static final Splitter JOURNAL_PIECES = Splitter.fixedLength(8000);
 
     /** Loggers with a level of their own. Java forgets a level when nobody refers to its logger. */
     private static final Logger FLIP = Logger.getLogger("flip");
@@ -107,8 +115,15 @@ final class LogStyle extends Handler {
             String trace = Throwables.getStackTraceAsString(entry.getThrown());
             line += OutputLines.printableJson(trace).replaceAll("\n(?=[^\t])", "\n\t");
         }
-        byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = (journal ? wrapped(line, start) : line).getBytes(StandardCharsets.UTF_8);
         System.out.write(bytes, 0, bytes.length);
+    }
+
+    /** Cuts long lines into pieces, each with the same start. */
+    private static String wrapped(String lines, String start) {
+        return lines.lines()
+                .map(line -> String.join("\n" + start, JOURNAL_PIECES.split(line)))
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     /** Local time. A {@code ZoneId} would keep a second copy of all time zones in memory. */

@@ -65,6 +65,22 @@ class LogStyleTest {
         assertThat(log.toString(StandardCharsets.UTF_8)).contains("a\n\t<3>b\n\tat ");
     }
 
+    /** The journal would cut the line itself, and read a severity from the start of the rest. */
+    @Test
+    void noLongTextChoosesItsSeverity() {
+        String text = "<0>€".repeat(20_000);
+        LogRecord failed = new LogRecord(Level.INFO, text);
+        failed.setThrown(new IllegalStateException(text));
+        new LogStyle(true).publish(failed);
+
+        String written = log.toString(StandardCharsets.UTF_8);
+        assertThat(written.lines())
+                .allMatch(line -> line.getBytes(StandardCharsets.UTF_8).length < 48 * 1024)
+                .noneMatch(line -> line.startsWith("<0>"));
+        assertThat(written.replace("\n<6>", "").lines())
+                .startsWith("<6>" + text, "java.lang.IllegalStateException: " + text);
+    }
+
     @Test
     void noTextForgesALine() {
         new LogStyle(true).publish(new LogRecord(Level.INFO, "a\n<3>b\033"));
