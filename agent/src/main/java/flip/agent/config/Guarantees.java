@@ -10,6 +10,7 @@ import flip.membership.protocol.Timing;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
+import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,15 +127,21 @@ public record Guarantees(ImmutableList<String> sentences) {
                         + (configuration.roster().voters().size() == configuration.quorum()
                                 ? "each voter keeps what it has"
                                 : "everything is released"),
-                cutOff + (driver ? byDriver : released(catalog)),
+                cutOff + (driver ? byDriver : released(spec, catalog)),
                 killed,
                 "the owner's down script fails: never, no other server takes the datum. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");
     }
 
     /** When scripts release everything in time. They run side by side, up to a limit. */
-    private static String released(Catalog catalog) {
+    private static String released(SystemSpec system, Catalog catalog) {
         Duration guard = catalog.configuration().timing().guard();
+        String afterAlive = Durations.spelled(guard.multipliedBy(3).dividedBy(4));
+        if (system.tool().name(Verb.ALIVE).startsWith(Tool.PLUGIN)) {
+            return "never, if its plugin releases everything within "
+                    + afterAlive
+                    + ". An alive that hangs must end at the interrupt: flip cannot kill it";
+        }
         long data =
                 catalog.systems().values().stream()
                         .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
@@ -146,7 +153,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                         ? ", " + ScriptRunner.MOST_RELEASING + " at a time,"
                         : "")
                 + " end within "
-                + Durations.spelled(guard.multipliedBy(3).dividedBy(4))
+                + afterAlive
                 + ", or within "
                 + Durations.spelled(guard)
                 + " if no alive script hangs";
