@@ -106,6 +106,29 @@ class LauncherTest {
         assertThat(loaded).content().contains("flip.agent.Main source: shared objects file");
     }
 
+    /** A user could otherwise exchange the archive, and root would run its code. */
+    @Test
+    void noUmaskLetsOthersWriteWhatFlipMakes() throws Exception {
+        javaHome("JAVA_VERSION=\"17.0.1\"\n", "umask >>" + folder + "/masks");
+        Path jar = Files.createFile(folder.resolve("some.jar"));
+
+        outcome(
+                start(
+                        List.of("sh", "-c", "umask 004 && exec \"$0\"", LAUNCHER.toString()),
+                        Map.of(
+                                "JAVA_HOME",
+                                folder.toString(),
+                                "XDG_CACHE_HOME",
+                                folder.toString(),
+                                "FLIP_JAR",
+                                jar.toString(),
+                                "FLIP_ARCHIVE",
+                                "now")));
+
+        // One Java process makes the archive, and one is flip.
+        assertThat(folder.resolve("masks")).hasContent("0026\n0026");
+    }
+
     @Test
     void javaTakesThePlaceOfTheShellWithTheArgumentsAsTheyWere() throws Exception {
         javaHome(
