@@ -90,7 +90,7 @@ final class DriverStarter {
      * same at every start, because the former process may still have it.
      */
     private Path lock() throws IOException {
-        if (elsewhere.isPresent()) {
+        if (elsewhere.filter(DriverStarter::isStillOurs).isPresent()) {
             return elsewhere.get();
         }
         Path lock = dataDir.resolve(fileName(name));
@@ -111,6 +111,21 @@ final class DriverStarter {
         log.warn("driver {} has its lock in {} until this process ends", name, other);
         elsewhere = Optional.of(other);
         return other;
+    }
+
+    /**
+     * Makes a temporary lock again if the host has cleaned it away. Returns false if a user has
+     * taken its name meanwhile.
+     */
+    private static boolean isStillOurs(Path lock) {
+        try {
+            Files.createFile(lock, OWNER_ONLY);
+            return true;
+        } catch (IOException e) {
+            return FileAccess.of(lock, LinkOption.NOFOLLOW_LINKS)
+                    .filter(found -> !found.isForeign() && found.mode() == 0600)
+                    .isPresent();
+        }
     }
 
     /**

@@ -8,6 +8,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +31,8 @@ final class PipePool {
     private static final int BATCH = 128;
     private static final long MKFIFO_SECONDS = 10;
     private static final Duration UNUSED = Duration.ofDays(1);
+    private static final Set<PosixFilePermission> PRIVATE =
+            PosixFilePermissions.fromString("rwx------");
 
     private final Path parent;
     private final Queue<Path> stock = new ConcurrentLinkedQueue<>();
@@ -74,15 +79,18 @@ final class PipePool {
     }
 
     /**
-     * Hosts clean folders for temporary files. Then any user can put links in the place of ours.
+     * Hosts clean folders for temporary files. Then any user can put a link in the place of ours,
+     * or a folder of root that this user may write.
      */
     private boolean isOurs(Path folder) {
         try {
-            // One look for both. Between two, a user could exchange a folder for a link of root.
+            // One look for all. Between two, a user could exchange a folder for a link of root.
             PosixFileAttributes found =
                     Files.readAttributes(
                             folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-            return found.isDirectory() && user.equals(Optional.of(found.owner()));
+            return found.isDirectory()
+                    && user.equals(Optional.of(found.owner()))
+                    && PRIVATE.containsAll(found.permissions());
         } catch (IOException e) {
             return false; // The folder is gone, or out of reach.
         }
@@ -130,6 +138,10 @@ final class PipePool {
             Path another = Files.createTempDirectory(parent, PREFIX);
             folder = Optional.of(another);
             user = Optional.of(Files.getOwner(another));
+            if (!isOurs(another)) { // Otherwise take() would make folders without end.
+                Files.delete(another);
+                throw new IOException("the file system of " + parent + " has no private folders");
+            }
             sweepIsDue.set(true);
         }
         return folder.get();

@@ -191,6 +191,23 @@ class DriverRegistryTest {
         Files.delete(Path.of(fake.locks().get(0)));
     }
 
+    /** Hosts clean folders for temporary files, and then any user can take the name. */
+    @Test
+    void aLinkInThePlaceOfATemporaryLockIsNotGivenToADriver() throws IOException {
+        Files.delete(folder.resolve("data"));
+        fake.alive("ip", "1");
+        Path first = Path.of(fake.locks().get(0));
+        Files.delete(first);
+        Files.createSymbolicLink(first, folder.resolve("victim"));
+
+        fake.alive("ip", "dies");
+        fake.down("ip", "1");
+
+        Files.delete(first);
+        assertThat(fake.locks()).hasSize(2).doesNotHaveDuplicates();
+        Files.delete(Path.of(fake.locks().get(1)));
+    }
+
     /** With another lock, the driver would not find what its predecessor has left. */
     @Test
     void anOpenLockIsMadePrivateAndKept() throws IOException {

@@ -108,6 +108,18 @@ class PipePoolTest {
         assertThat(victim.toFile().list()).containsExactly("1");
     }
 
+    /** A user can move a folder of root there, if that user may write to it. */
+    @Test
+    void aFolderThatOthersMayWriteIsNeverOurs() throws IOException {
+        PipePool pipes = new PipePool(parent);
+        Path place = pipes.take().resolveSibling("");
+        Files.move(place, parent.resolve("cleaned"));
+        Files.setAttribute(Files.createDirectory(place), "unix:mode", 0777);
+        Files.createFile(place.resolve("1"));
+
+        assertThat(pipes.take().getParent()).isNotEqualTo(place);
+    }
+
     /** Both looked right once: the user's folder was a folder, and the link belonged to root. */
     @Test
     void aFolderThatAUserExchangesForALinkOfRootIsNeverOurs() throws IOException {
@@ -156,6 +168,7 @@ class PipePoolTest {
 
     private Path leaveAFolder() throws IOException {
         Path left = Files.createDirectory(parent.resolve("flip-scripts-of-the-killed"));
+        Files.setAttribute(left, "unix:mode", 0700);
         Files.createFile(left.resolve("7"));
         Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
         return left;
