@@ -160,6 +160,21 @@ class ImportCommandTest {
         assertThat(said(program, text, "--unsafe")).contains(words, "no file is written");
     }
 
+    /** The output lets flip's own colors through, so the old file could use them. */
+    @Test
+    void noTextOfTheOldFileControlsTheTerminal() throws IOException {
+        String hostile = "x\033[H\033[J";
+        String refused = "{\"version\": \"%s\", \"nodes\": [], \"vips\": []}".formatted(hostile);
+
+        assertThat(said("keepalived", hostile + " {"))
+                .contains("x\\u001b[H")
+                .doesNotContain("\033");
+        assertThat(said("vippy", refused)).doesNotContain("\033");
+        assertThat(said("keepalived", hostile + " 1\n" + ROUTER, "--unsafe"))
+                .contains("is written. What", "x\\u001b[H")
+                .doesNotContain("\033");
+    }
+
     @Test
     void theSecretOfVippyIsNeitherKeptNorShown() throws IOException {
         String old =
