@@ -103,6 +103,18 @@ held_here() {
 	held_prefixes
 }
 
+# Removes the address although the list lacks it. The kernel sends a long list in pieces, and may skip an address while
+# others are removed. Usually the address is really missing, so a refusal is no error. Starts one or two processes.
+delete_unlisted() {
+	warning=
+	if [ "$family" = 4 ] && [ "$prefix" != 32 ]; then
+		# ip_up may have left the subnet to another address.
+		ip -4 addr del "$address/32" dev "$interface" 2>/dev/null && return 0
+		keep_secondaries
+	fi
+	! ip "-$family" addr del "$address/$prefix" dev "$interface" 2>/dev/null || tell_warning
+}
+
 [ $# -ge 1 ] || fail "usage: ip_down ADDRESS[/PREFIX] CONFIG_JSON"
 config=${2-}
 read_datum "$1"
@@ -123,6 +135,8 @@ if [ $tool = ip ]; then
 		for each in $held; do
 			delete_prefix "$each"
 		done
+	elif linux_has "$interface"; then
+		delete_unlisted
 	fi
 	! linux_has "$interface" || change_routes del
 	change_rules del

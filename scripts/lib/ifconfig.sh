@@ -186,6 +186,10 @@ ifconfig_down() {
 	for each in $labels; do
 		ifconfig_remove "${each%/*}" "${each##*/}"
 	done
+	# Linux lists IPv6 addresses in pieces, and may skip one: see delete_unlisted in ip_down.sh.
+	if [ "$system$family" = Linux6 ] && [ -n "$present" ] && [ -z "$labels" ]; then
+		ifconfig "$interface" del "$address/$prefix" >/dev/null 2>&1 || :
+	fi
 }
 
 # Removes the address with the prefix $2 from the label $1.

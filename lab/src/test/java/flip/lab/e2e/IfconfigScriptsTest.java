@@ -82,6 +82,18 @@ class IfconfigScriptsTest {
     }
 
     @Test
+    void linuxRemovesAnIpv6AddressThatTheListSkips() throws IOException {
+        host("Linux", NET_TOOLS);
+
+        assertSilent(run("ip_down.sh", "2001:db8::9/64", "eth0"));
+        assertSilent(run("ip_down.sh", "2001:db8::9/64", "eth7"));
+        Files.createFile(tools.folder().resolve("refuse"));
+        assertSilent(run("ip_down.sh", "2001:db8::9/64", "eth0"));
+
+        assertThat(tools.calls()).containsExactly("eth0 del 2001:db8::9/64");
+    }
+
+    @Test
     void busyboxSaysTheSameInOtherWords() throws IOException {
         host(
                 "Linux",

@@ -70,6 +70,25 @@ class ReleaseTest {
         server.destroyForcibly();
     }
 
+    /** The kernel may skip an address in a long list, while other addresses are removed. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"10.0.0.9", "10.0.0.9/24", "10.9.0.9/24", "2001:db8::9", "2001:db8::9/64"})
+    void anAddressThatTheListSkipsIsRemoved(String datum) throws IOException {
+        tools.fake(
+                "ip",
+                "case $* in *'addr show'*) echo '[]' && exit ;; esac",
+                "PATH=" + Ran.usualPath(),
+                "exec ip \"$@\"");
+        hosts.up(datum, ON_V0);
+        assertThat(hosts.addresses("v0")).hasSize(1);
+
+        Ran ran = downWithTools(datum);
+
+        assertThat(ran.exitCode()).isZero();
+        assertThat(hosts.addresses("v0")).isEmpty();
+    }
+
     @Test
     void connectionsAreResetBehindADropAndBeforeTheAddressGoes() throws IOException {
         tools.real("ip", "nft")
