@@ -114,11 +114,7 @@ public final class KeyRing {
 
         /** Derives the key of the sending process that drew this salt. */
         SecretKey subKey(byte[] salt) {
-            return new SecretKeySpec(derived(salt, DATAGRAM_KEY), "AES");
-        }
-
-        byte[] derived(byte[] salt, byte[] purpose) {
-            return expand(extract(salt, pseudoRandomKey), purpose);
+            return new SecretKeySpec(expand(extract(salt, pseudoRandomKey), DATAGRAM_KEY), "AES");
         }
     }
 }

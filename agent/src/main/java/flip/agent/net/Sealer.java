@@ -3,10 +3,10 @@ package flip.agent.net;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Random;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -22,6 +22,9 @@ import javax.crypto.spec.GCMParameterSpec;
  * salt and counter. So the rest of the nonce is a keyed hash of the payload, like the synthetic IV
  * of RFC 5297. Two different payloads with one counter share a nonce with a chance of 2^-40. Equal
  * ones give equal packets, which reveals nothing.
+ *
+ * <p>The key of that hash never leaves this process. A holder of the shared key could otherwise
+ * predict the nonce, and so choose the bytes that this server sends to another program.
  *
  * <p>Only for the thread of the event loop, because the cipher is reused for each payload.
  */
@@ -45,37 +48,35 @@ public final class Sealer {
     private static final int HASH_BITS = 40;
 
     private static final int PACKETS_PER_SALT = 1 << (Long.SIZE - HASH_BITS);
-    private static final byte[] NONCE_KEY = "flip nonce key".getBytes(StandardCharsets.US_ASCII);
 
     private final Cipher cipher = Envelope.cipher();
     private final KeyRing.Key key;
     private final int packetsPerSalt;
     private final byte[] header = new byte[Envelope.HEADER_BYTES];
     private final byte[] nonce = new byte[Envelope.NONCE_BYTES];
+    private final HashFunction hash;
     private SecretKey subKey;
-    private HashFunction hash;
     private long counter;
 
     public Sealer(KeyRing keys, SecureRandom random) {
-        this(keys, drawSalt(random));
+        this(keys, drawSalt(random), random);
     }
 
     /** For tests that must know the salt. */
-    Sealer(KeyRing keys, byte[] salt) {
-        this(keys, salt, PACKETS_PER_SALT);
+    Sealer(KeyRing keys, byte[] salt, Random random) {
+        this(keys, salt, random, PACKETS_PER_SALT);
     }
 
-    Sealer(KeyRing keys, byte[] salt, int packetsPerSalt) {
+    Sealer(KeyRing keys, byte[] salt, Random random, int packetsPerSalt) {
         this.key = keys.sealing();
         this.packetsPerSalt = packetsPerSalt;
+        this.hash = Hashing.sipHash24(random.nextLong(), random.nextLong());
         use(salt);
     }
 
     private void use(byte[] salt) {
         counter = 0;
         subKey = key.subKey(salt);
-        ByteBuffer hashKey = ByteBuffer.wrap(key.derived(salt, NONCE_KEY));
-        hash = Hashing.sipHash24(hashKey.getLong(), hashKey.getLong());
         header[Envelope.VERSION_AT] = Envelope.VERSION;
         header[Envelope.FINGERPRINT_AT] = key.fingerprint();
         System.arraycopy(salt, 0, header, Envelope.SALT_AT, Envelope.SALT_BYTES);

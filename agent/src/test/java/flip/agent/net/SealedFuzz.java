@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 
 /**
  * Fuzz test: a packet that was not sealed with the right key is refused, whether it is whole or
@@ -44,7 +45,8 @@ public final class SealedFuzz {
             return;
         }
         byte[] payload = Arrays.copyOfRange(input, 2, input.length);
-        byte[] sealed = new Sealer(OURS, new byte[Envelope.SALT_BYTES]).seal(payload);
+        byte[] sealed =
+                new Sealer(OURS, new byte[Envelope.SALT_BYTES], new Random(0)).seal(payload);
         int place = (input[1] & 0xff) * sealed.length / 256;
         byte[] sent =
                 switch (input[0] & 3) {

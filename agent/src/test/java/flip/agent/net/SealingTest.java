@@ -239,12 +239,26 @@ class SealingTest {
         assertThatThrownBy(() -> KeyRing.of(List.of("a", ""))).hasMessageContaining("key 2");
     }
 
-    /** Two sealers with one salt are a virtual machine before and after it was set back. */
+    /** Otherwise a holder of the key could choose a payload that is sealed into a command. */
+    @Test
+    void keySaltAndPayloadDoNotTellTheCiphertext() {
+        byte[] salt = new byte[Envelope.SALT_BYTES];
+        byte[] foretold = new Sealer(KeyRing.of("secret"), salt, random).seal(HELLO);
+
+        byte[] sealed = new Sealer(KeyRing.of("secret"), salt, random).seal(HELLO);
+
+        assertThat(sealed).isNotEqualTo(foretold);
+    }
+
+    /**
+     * Two sealers with one salt and seed are a virtual machine before and after it was set back.
+     */
     @Test
     void aMachineThatIsSetBackSealsOtherPayloadsUnderOtherNonces() {
         Set<Long> nonces = new HashSet<>();
         for (byte life = 0; life < 10; life++) {
-            Sealer sealer = new Sealer(KeyRing.of("secret"), new byte[Envelope.SALT_BYTES]);
+            Sealer sealer =
+                    new Sealer(KeyRing.of("secret"), new byte[Envelope.SALT_BYTES], new Random(0));
             for (int number = 0; number < 100; number++) {
                 nonces.add(
                         ByteBuffer.wrap(sealer.seal(new byte[] {life}))
@@ -257,7 +271,7 @@ class SealingTest {
 
     @Test
     void aSealerTakesANewSaltBeforeItsCounterOverflows() {
-        Sealer sealer = new Sealer(KeyRing.of("secret"), new byte[Envelope.SALT_BYTES], 2);
+        Sealer sealer = new Sealer(KeyRing.of("secret"), new byte[Envelope.SALT_BYTES], random, 2);
         Opener opener = new Opener(KeyRing.of("secret"));
 
         for (int number = 0; number < 6; number++) {
