@@ -226,6 +226,12 @@ final class DatagramSockets {
             beforeTimers++;
             try {
                 if (!(socket.receive(buffer.clear()) instanceof InetSocketAddress from)) {
+                    // The kernel wakes the loop for a datagram with a wrong checksum, and then
+                    // drops it.
+                    if (reads == 0 && socket == shared && isTurnUsedUp()) {
+                        counts.count(NetworkEvent.DAMAGED_FLOOD, at);
+                        pause(key);
+                    }
                     return;
                 }
                 byte[] datagram = new byte[buffer.flip().remaining()];
