@@ -13,11 +13,18 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Checks whether the other servers are reached. Without a running agent it checks only the routes.
  */
 final class MembersCheck {
+    /** Lowest port that needs no privilege, with the kernel's default settings. */
+    private static final int FIRST_USER_PORT = 1024;
+
+    /** Start of an address in fe80::/10. A parser would refuse an interface that is missing. */
+    private static final Pattern LINK_LOCAL = Pattern.compile("(?i)fe[89ab]\\p{XDigit}:");
+
     private final Settings settings;
     private final Optional<StatusReport> agent;
 
@@ -28,8 +35,23 @@ final class MembersCheck {
 
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
+        int port =
+                settings.catalog()
+                        .configuration()
+                        .roster()
+                        .find(settings.self())
+                        .map(Server::port)
+                        .orElseThrow();
         if (agent.isEmpty()) {
-            findings.add(port());
+            findings.add(port(port));
+        }
+        // The kernel reserves such a port on one interface only (docs/security.md, U18).
+        if (port >= FIRST_USER_PORT && LINK_LOCAL.matcher(settings.bindHost()).lookingAt()) {
+            findings.add(
+                    Finding.warn(
+                            "port",
+                            "any user of this host can take the agent's packets, because it listens on a link-local address",
+                            "set `bind` to \"::\", or choose a `port` below " + FIRST_USER_PORT));
         }
         for (Server server : settings.catalog().configuration().roster().servers()) {
             if (!server.id().equals(settings.self())) {
@@ -74,14 +96,7 @@ final class MembersCheck {
         }
     }
 
-    private Finding port() {
-        int port =
-                settings.catalog()
-                        .configuration()
-                        .roster()
-                        .find(settings.self())
-                        .map(Server::port)
-                        .orElseThrow();
+    private Finding port(int port) {
         String where = settings.bindHost() + " port " + port;
         try (DatagramSocket socket = new DatagramSocket(null)) {
             socket.bind(new InetSocketAddress(ListenAddress.of(settings.bindHost()), port));

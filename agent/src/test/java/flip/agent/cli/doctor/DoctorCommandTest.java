@@ -32,6 +32,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Findings for a host that is ready, and for one that lacks something. */
 class DoctorCommandTest {
@@ -94,6 +96,30 @@ class DoctorCommandTest {
         assertThat(ended.about("interface nope9").level()).isEqualTo(Level.FAIL);
         assertThat(ended.about("data_dir").level()).isEqualTo(Level.FAIL);
         assertThat(ended.about("port").found()).contains("cannot listen", "port " + port);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fe80::1%1, 1024, true",
+        "FEBF::1%1, 2200, true",
+        "fe80::1%1, 1023, false",
+        "169.254.0.1, 2200, false",
+        "fd00::1, 2200, false",
+        "::, 2200, false"
+    })
+    void aPortThatUsersCanTakeFromARunningAgentIsNamed(String bind, int number, boolean named)
+            throws IOException {
+        port = number;
+        Path file = file(SCRIPTS, "{}");
+        Files.writeString(
+                file, "{\"bind\": \"" + bind + "\"," + Files.readString(file).substring(1));
+
+        Ended ended = doctor(file);
+
+        assertThat(ended.about("configuration").level()).isEqualTo(Level.OK);
+        assertThat(ended.findings())
+                .filteredOn(each -> each.found().startsWith("any user of this host can take"))
+                .hasSize(named ? 1 : 0);
     }
 
     @Test
