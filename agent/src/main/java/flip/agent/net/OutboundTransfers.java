@@ -34,7 +34,7 @@ final class OutboundTransfers {
      */
     static final int LIMIT_TRANSFERS_PER_SERVER = 4;
 
-    /** Memory of all transfers: two of the longest frames. */
+    /** Memory of all transfers to servers: two of the longest frames. One server may take half. */
     static final int LIMIT_HELD_BYTES = 2 * Sealer.FRAME_LIMIT_BYTES;
 
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -47,7 +47,6 @@ final class OutboundTransfers {
     private final Duration timeout;
     private final InetSocketAddress local;
     private final Map<Transfer, Channel> underWay = new LinkedHashMap<>();
-    private int heldBytes;
 
     /**
      * Sends from {@code local}, the address that the other servers know, even on a host with many.
@@ -60,20 +59,27 @@ final class OutboundTransfers {
     }
 
     /**
-     * Starts a transfer, or counts it as dropped. All unlisted addresses count as one server,
-     * because a stranger can choose them.
+     * Starts a transfer, or counts it as dropped. A stranger can choose the unlisted addresses. So
+     * they all count as one server, and take nothing from the limits of listed ones.
      */
-    void send(InetSocketAddress to, byte[] sealed, boolean listed) {
-        if (underWay.size() >= LIMIT_TRANSFERS
-                || heldBytes + sealed.length > LIMIT_HELD_BYTES
-                || underWay.keySet().stream()
-                                .filter(other -> listed ? other.to.equals(to) : !other.listed)
-                                .count()
-                        >= LIMIT_TRANSFERS_PER_SERVER) {
+    void send(InetSocketAddress to, byte[] payload, boolean listed, Sealer sealer) {
+        int bytes = payload.length + Sealer.OVERHEAD_BYTES;
+        List<Transfer> alike =
+                underWay.keySet().stream().filter(it -> it.listed == listed).toList();
+        List<Transfer> toServer = alike.stream().filter(it -> !listed || it.to.equals(to)).toList();
+        if (alike.size() >= LIMIT_TRANSFERS
+                || heldBytes(alike) + bytes > LIMIT_HELD_BYTES
+                || toServer.size() >= LIMIT_TRANSFERS_PER_SERVER
+                || heldBytes(toServer) + bytes > LIMIT_HELD_BYTES / 2) {
             counts.count(NetworkEvent.TRANSFER_DROPPED, to);
             return;
         }
-        new Transfer(to, sealed, listed).begin();
+        // Sealing comes last, because a megabyte holds the event loop up for 50 ms.
+        new Transfer(to, sealer.seal(payload), listed).begin();
+    }
+
+    private static int heldBytes(List<Transfer> transfers) {
+        return transfers.stream().mapToInt(it -> it.sealed.length).sum();
     }
 
     void close() {
@@ -108,7 +114,6 @@ final class OutboundTransfers {
                             ? bootstrap.connect(to)
                             : bootstrap.connect(to, local);
             underWay.put(this, connected.channel());
-            heldBytes += sealed.length;
             Future<?> deadline =
                     loop.schedule(
                             PayloadIntake.guarded(this::fail),
@@ -166,7 +171,6 @@ final class OutboundTransfers {
             if (channel == null) {
                 return;
             }
-            heldBytes -= sealed.length;
             if (how == NetworkEvent.TRANSFER_SENT) {
                 counts.count(how);
             } else {

@@ -133,7 +133,7 @@ public final class SealedEndpoint implements AutoCloseable {
         if (to.isUnresolved()) {
             counts.count(NetworkEvent.SEND_FAILED, to);
         } else if (payload.length > Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES) {
-            outboundTransfers.send(to, sealer.seal(payload), listed);
+            outboundTransfers.send(to, payload, listed, sealer);
         } else {
             sendDatagram(to, payload, listed);
         }

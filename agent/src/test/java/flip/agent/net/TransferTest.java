@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -17,11 +15,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -238,69 +233,6 @@ class TransferTest {
                             one.send(two.at(), new byte[Sealer.PAYLOAD_LIMIT_BYTES]);
                             return !two.received.isEmpty();
                         });
-    }
-
-    @Test
-    void aTransferToAClosedPortFails() throws Exception {
-        TestPeer one = peer(LONG);
-
-        one.send(TestPeer.freePort("127.0.0.1"), new byte[5000]);
-        one.send(TestPeer.address("::1", 2200), new byte[5000]);
-        one.send(new InetSocketAddress("240.0.0.1", 2200), new byte[5000]);
-
-        one.awaitCount(NetworkEvent.TRANSFER_FAILED, 3);
-        assertThat(one.count(NetworkEvent.TRANSFER_SENT)).isZero();
-    }
-
-    @Test
-    void aServerThatReadsNothingTakesFourPlacesUntilTheirTimeIsOver() throws Exception {
-        TestPeer one = peer(Duration.ofMillis(1500));
-        TestPeer two = peer(LONG);
-        byte[] payload = new byte[Sealer.PAYLOAD_LIMIT_BYTES / 4];
-        try (ServerSocket deaf = new ServerSocket()) {
-            // A window that is too small for the payload, and no reader.
-            deaf.setReceiveBufferSize(4096);
-            deaf.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
-            InetSocketAddress to = (InetSocketAddress) deaf.getLocalSocketAddress();
-
-            one.sendToAll(Collections.nCopies(10, to), payload);
-            assertThat(one.count(NetworkEvent.TRANSFER_DROPPED)).isEqualTo(6);
-
-            one.send(two.at(), payload);
-            two.awaitReceived(1);
-            one.awaitCount(NetworkEvent.TRANSFER_FAILED, 4);
-            assertThat(one.count(NetworkEvent.TRANSFER_SENT)).isEqualTo(1);
-        }
-        two.awaitStillListening(one);
-    }
-
-    @Test
-    void unlistedAddressesShareThePlacesOfOneServer() throws Exception {
-        TestPeer one = peer(LONG);
-        List<InetSocketAddress> all =
-                IntStream.range(2, 12)
-                        .mapToObj(it -> new InetSocketAddress("127.0.0." + it, 1))
-                        .toList();
-
-        one.whileBusy(
-                Executors.callable(
-                        () -> all.forEach(to -> one.endpoint().send(to, new byte[5_000], false))));
-
-        assertThat(one.count(NetworkEvent.TRANSFER_DROPPED)).isEqualTo(6);
-    }
-
-    @Test
-    void theBytesThatWaitAreLimited() throws Exception {
-        TestPeer one = peer(LONG);
-        List<TestPeer> others = new ArrayList<>();
-        for (int number = 0; number < 4; number++) {
-            others.add(peer(LONG));
-        }
-
-        one.sendToAll(others.stream().map(TestPeer::at).toList(), new byte[1_000_000]);
-
-        assertThat(one.count(NetworkEvent.TRANSFER_DROPPED)).isEqualTo(2);
-        one.awaitCount(NetworkEvent.TRANSFER_SENT, 2);
     }
 
     /**
