@@ -59,8 +59,8 @@ final class DatagramSockets {
     private static final int INBOX_BYTES = 256 * 1024;
 
     /**
-     * Kernel's send buffer. For seconds, packets to servers that are switched off stay in it. While
-     * it is full, nobody gets any. The kernel may give less.
+     * Kernel's send buffer. For seconds, packets to servers that are switched off stay in it. The
+     * kernel may give less.
      */
     private static final int OUTBOX_BYTES = 1024 * 1024;
 
@@ -121,7 +121,13 @@ final class DatagramSockets {
         if (listed && !ofServers.containsKey(server) && shared.isOpen()) {
             expect(server);
         }
-        return shared.send(buffer.clear().put(datagram).flip(), server) > 0;
+        if (shared.send(buffer.clear().put(datagram).flip(), server) > 0) {
+            return true;
+        }
+        // Packets to others may fill the shared buffer. The socket of the server is only the second
+        // choice, because each forged ICMP error fails one of its writes.
+        DatagramChannel own = ofServers.get(server);
+        return own != null && own.write(buffer) > 0;
     }
 
     /** Closes the sockets of all other addresses. A stranger may have one of them by now. */

@@ -1,8 +1,11 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.ALL_UP;
+import static flip.lab.e2e.Scene.PATIENCE;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -10,13 +13,42 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NeedsNamespaces
 class MissingServersTest {
     private static final int MISSING = 60;
+    private static final Pattern USED_AND_LIMIT = Pattern.compile(",t(\\d+),tb(\\d+),");
 
     @RegisterExtension private final Scene scene = new Scene();
 
     /** The kernel keeps packets for them, and counts those against the buffer of the sender. */
     @Test
     void theyDoNotKeepTheOthersFromFormingACluster() {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        startBesideThem(Timings.DOCUMENTED);
+
+        scene.awaitTable(ALL_UP);
+    }
+
+    /** A stranger can fill the buffer, too, with answers to addresses that nobody has. */
+    @Test
+    void aSendBufferFullOfTheirPacketsCostsNoLease() {
+        startBesideThem(Timings.SHORT);
+        scene.awaitAllUp();
+        Netns host = scene.host("flip1").namespace();
+
+        // The kernel keeps the packets as long as it asks for the address.
+        host.run("sh", "-c", "echo 1000 >/proc/sys/net/ipv4/neigh/eth0/mcast_solicit");
+        await().atMost(PATIENCE).until(() -> hasFullSendBuffer(host));
+
+        scene.assertNothingMovesFor(Timings.SHORT.pingTimeout().multipliedBy(8));
+        scene.awaitTable(ALL_UP);
+    }
+
+    private static boolean hasFullSendBuffer(Netns host) {
+        return USED_AND_LIMIT
+                .matcher(host.run("ss", "--udp", "--all", "--numeric", "--memory"))
+                .results()
+                .anyMatch(it -> Long.parseLong(it.group(1)) >= Long.parseLong(it.group(2)));
+    }
+
+    private void startBesideThem(Timings timings) {
+        ClusterFile file = scene.documented(timings).policy("stop");
         JsonObject servers = file.json().getAsJsonObject("servers");
         for (int number = 1; number <= MISSING; number++) {
             JsonObject server = new JsonObject();
@@ -29,7 +61,5 @@ class MissingServersTest {
         scene.agents().start("flip");
         scene.agents().start("flip1");
         scene.agents().start("flip2");
-
-        scene.awaitTable(ALL_UP);
     }
 }
