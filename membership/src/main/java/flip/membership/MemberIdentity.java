@@ -53,7 +53,7 @@ final class MemberIdentity {
     }
 
     /**
-     * Limits the answers to pings that may have waited for long. Recorded pings of one identity
+     * Limits the answers to requests that may have waited for long. Recorded pings of one identity
      * take none from another.
      */
     Throttle lateAnswers() {

@@ -68,10 +68,14 @@ final class MessageDispatcher {
             // Before the sender hears that this incarnation wants up. Never in answer to the same.
             tellExclusions(from, effects);
         }
+        boolean isRequest =
+                body instanceof Message.Ping
+                        || body instanceof Message.ViewWanted
+                        || body instanceof Message.ConfigurationWanted;
+        if (isRequest && !receiver.isAnswered(now, heard)) {
+            return;
+        }
         if (body instanceof Message.Ping) {
-            if (!receiver.isAnswered(now, heard)) {
-                return;
-            }
             LeaseGrant grant =
                     leaseGrantor.grant(
                             now,

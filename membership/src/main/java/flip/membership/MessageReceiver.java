@@ -82,17 +82,17 @@ final class MessageReceiver {
     }
 
     /**
-     * Returns whether a ping is to be answered. A server that stood still finds all pings of that
-     * time. If it answered each of them, it would keep everybody busy for longer than it stood
-     * still (StormTest).
+     * Returns whether a request is to be answered. A server that stood still finds all pings of
+     * that time. If it answered each of them, it would keep everybody busy for longer than it stood
+     * still (StormTest). A stranger can cause such a burst, too, by keeping requests back.
      */
-    boolean isAnswered(Moment now, Message ping) {
-        return !isLate(now, ping)
+    boolean isAnswered(Moment now, Message request) {
+        return !isLate(now, request)
                 || self.members()
-                        .find(ping.header().sender())
+                        .find(request.header().sender())
                         .filter(
                                 member ->
-                                        member.identityOrNew(ping.header().identity())
+                                        member.identityOrNew(request.header().identity())
                                                 .lateAnswers()
                                                 .tryPass(now, self.pingTimeout().dividedBy(5)))
                         .isPresent();

@@ -9,6 +9,7 @@ import flip.membership.protocol.ServerState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Answers of one voter that receives exactly the messages of a test. */
@@ -117,6 +118,32 @@ final class LoneVoterTest {
         voter.passes(LoneVoter.L.plusMillis(1));
         voter.hearsRecorded("nx", 44);
         assertThat(voter.echoTo("nx")).as("a new disk gets its turn").isEqualTo(voter.lastNumber());
+    }
+
+    /** A stranger may collect requests for minutes. Each answer may have half a megabyte. */
+    @Test
+    void aBurstOfLateRequestsGetsOneAnswer() {
+        LoneVoter voter = new LoneVoter(UP);
+        Message.Body forText = new Message.ConfigurationWanted(voter.view(1, UP).configVersion());
+        for (Message.Body request : List.of(forText, new Message.ViewWanted())) {
+            List<Message> keptBack =
+                    Stream.generate(() -> voter.message("nx", 55, request)).limit(100).toList();
+            voter.passes(LoneVoter.L.plusMillis(1));
+
+            assertThat(keptBack.stream().map(voter::hears).filter(LoneVoterTest::isAnswer).count())
+                    .isOne();
+            assertThat(isAnswer(voter.hears(voter.message("nx", 55, request))))
+                    .as("a new request is answered")
+                    .isTrue();
+        }
+    }
+
+    private static boolean isAnswer(List<Message.Body> said) {
+        return said.stream()
+                .anyMatch(
+                        it ->
+                                it instanceof Message.Chosen
+                                        || it instanceof Message.ConfigurationOffered);
     }
 
     @Test
