@@ -188,12 +188,22 @@ public final class StatusReportBuilder {
                                                 > 0) {
                                     problems.add(id + " has not carried out the last agreement");
                                 }
+                                if (!id.equals(status.self()) && lacksLease(server)) {
+                                    problems.add(id + " has no lease");
+                                }
                                 server.problems().stream()
                                         .map(problem -> words(problem, id.equals(status.self())))
                                         .filter(words -> !words.isEmpty())
                                         .forEach(words -> problems.add(id + " " + words));
                             }
                         });
+    }
+
+    /** Without a lease, a server acquires nothing. One that has just come up gets time for that. */
+    private static boolean lacksLease(NodeStatus.ServerStatus server) {
+        return server.reached()
+                && !server.leased()
+                && server.since().minus(server.silent()).compareTo(SETTLING) > 0;
     }
 
     /** Words for a problem of a server; empty where the status says more of it. */

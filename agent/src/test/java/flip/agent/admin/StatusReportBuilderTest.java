@@ -36,6 +36,8 @@ class StatusReportBuilderTest {
     private static final ServerId OTHER = new ServerId("flip1");
 
     private boolean formed = true;
+    private boolean othersLeased = true;
+    private Duration since = Duration.ofSeconds(4);
     private Duration behind = Duration.ZERO;
     private long settled = 9;
     private int reached = 2;
@@ -119,13 +121,13 @@ class StatusReportBuilderTest {
             String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
         return new ServerStatus(
                 state,
-                Duration.ofSeconds(4),
+                since,
                 5,
                 true,
                 true,
                 Duration.ofMillis(12),
                 Duration.ofNanos(345_678),
-                true,
+                othersLeased,
                 problems,
                 settled,
                 behind,
@@ -196,6 +198,15 @@ class StatusReportBuilderTest {
 
         assertThat(report().health()).isEqualTo(Health.DEGRADED);
         assertThat(report().problems()).containsExactly("flip1 is down");
+    }
+
+    @Test
+    void anotherServerWithoutALeaseIsAProblemUnlessItHasJustComeUp() {
+        othersLeased = false;
+        assertThat(report().problems()).containsExactly("flip1 has no lease");
+
+        since = Duration.ofSeconds(2);
+        assertThat(report().problems()).isEmpty();
     }
 
     @Test
