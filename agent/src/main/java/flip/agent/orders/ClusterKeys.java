@@ -288,6 +288,14 @@ public final class ClusterKeys {
         String id = take(request, others);
         if (!id.equals(former)) {
             require(request, agreed, theirs -> theirs.contains(id), "lacks key " + id);
+            if (!agreed.catalog().revision().keyIds().isEmpty()) {
+                // A server could otherwise switch to the former key late, after its removal.
+                require(
+                        request,
+                        agreed,
+                        theirs -> theirs.get(0).equals(former),
+                        "has not switched to key " + former + " yet");
+            }
             draft.keys(ImmutableList.<String>builder().add(id).addAll(others).build());
         }
         String hint = id.equals(former) ? "" : "Next: `" + flip(KEY, "remove", former) + "`";

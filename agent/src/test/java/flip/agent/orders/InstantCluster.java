@@ -76,6 +76,12 @@ final class InstantCluster implements ClusterAccess {
         return desk.order(OrderRequest.of("{" + fields.replace('\'', '"') + "}")).join();
     }
 
+    /** Has a server keep its present keys, whatever is agreed later. */
+    synchronized void keepKeys(ServerId server) {
+        List<String> kept = keys.secrets();
+        others.put(server, new KeyExchange(server, this, () -> kept));
+    }
+
     Agreed now() {
         return new Agreed(PlanPreview.allUp(document), document, true);
     }

@@ -50,6 +50,22 @@ class UnusualOrdersTest {
         assertThat(cluster.keys.report(cluster.now()).keys()).hasSize(2);
     }
 
+    /** The server could switch later, to a key that the others have removed by then. */
+    @Test
+    void theUseOfAKeyIsNotUndoneWhileAServerHasNotFollowedIt() {
+        cluster.order("'command': 'key add'");
+        List<String> ids = cluster.document.revision().keyIds();
+        cluster.keepKeys(new ServerId("b"));
+        String use = "'command': 'key use', 'key': '%s'";
+        assertThat(cluster.order(use.formatted(ids.get(1))).complete()).isFalse();
+
+        String undo = use.formatted(ids.get(0));
+
+        assertThatThrownBy(() -> cluster.order(undo))
+                .hasMessageContaining("b has not switched to key " + ids.get(1));
+        assertThat(cluster.order(undo + ", 'without': ['b']").complete()).isTrue();
+    }
+
     @Test
     void anOrderEndsInTimeWhileAKeyIsMissing() {
         String own = KeyRing.id(cluster.settings.keys().values().get(0));
