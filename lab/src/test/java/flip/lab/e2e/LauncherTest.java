@@ -61,21 +61,38 @@ class LauncherTest {
     /** Java would else start programs of the current folder, which may be another user's. */
     @Test
     void javaGetsAPathWhereTheEnvironmentHasNone() throws Exception {
-        javaHome("JAVA_VERSION=\"17.0.1\"\n", "tr '\\0' '\\n' </proc/$$/environ");
-        Path jar = Files.createFile(folder.resolve("some.jar"));
-
-        Ran ran =
-                Ran.command(
-                        Map.of(
-                                "JAVA_HOME",
-                                folder.toString(),
-                                "FLIP_JAR",
-                                jar.toString(),
-                                "FLIP_ARCHIVE",
-                                "no"),
-                        List.of(LAUNCHER.toString()));
+        Ran ran = launchWithJavaThatRuns("tr '\\0' '\\n' </proc/$$/environ");
 
         assertThat(ran.output().lines()).anyMatch(line -> line.startsWith("PATH=/"));
+    }
+
+    /**
+     * An option may be locked in one update of Java, and free in the next. Java 17.0.11 did not
+     * start.
+     */
+    @Test
+    void unknownAndLockedOptionsAreAllowedBeforeAllOthers() throws Exception {
+        Ran ran = launchWithJavaThatRuns("printf '%s\\n' \"$@\"");
+
+        assertThat(ran.output().lines().limit(3))
+                .containsExactlyInAnyOrder(
+                        "-XX:+IgnoreUnrecognizedVMOptions",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:+UnlockExperimentalVMOptions");
+    }
+
+    private Ran launchWithJavaThatRuns(String shell) throws Exception {
+        javaHome("JAVA_VERSION=\"17.0.1\"\n", shell);
+        Path jar = Files.createFile(folder.resolve("some.jar"));
+        return Ran.command(
+                Map.of(
+                        "JAVA_HOME",
+                        folder.toString(),
+                        "FLIP_JAR",
+                        jar.toString(),
+                        "FLIP_ARCHIVE",
+                        "no"),
+                List.of(LAUNCHER.toString()));
     }
 
     /** The list of the archive names classes that some versions of Java do not have. */
