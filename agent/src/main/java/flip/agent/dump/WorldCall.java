@@ -64,7 +64,9 @@ record WorldCall(Method method, List<Object> arguments) {
 
     /** Line for comparison, with a checksum in place of each long argument. */
     String line() {
-        return text(WorldCall::brief);
+        // A text may be cut within a surrogate pair. The file then has "?" for that half.
+        return new String(
+                text(WorldCall::brief).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     /** Text for people. */

@@ -76,6 +76,20 @@ class ReplayTest {
     }
 
     @Test
+    void aTextThatIsCutWithinACharacterIsNoDifference() throws Exception {
+        String faces = Character.toString(0x1F600).repeat(100);
+        for (String reason : List.of(faces, "x" + faces, faces.substring(0, 1))) {
+            Alone alone = new Alone(stepRecorder, 17);
+            alone.runs(SOME_STEPS);
+            alone.happens(new Event.Lost("s", "1", reason));
+            Path file = dump("why");
+
+            assertThat(replay(file)).as("%s", told).isEqualTo(Verdict.EQUAL);
+            Files.delete(file);
+        }
+    }
+
+    @Test
     void aNewNodeStartsAnEmptyRecording() throws Exception {
         new Alone(stepRecorder, 17).runs(SOME_STEPS);
         new Alone(stepRecorder, 18).runs(3);
