@@ -18,6 +18,7 @@ public final class JsonParser {
             Pattern.compile("JsonReader at line (\\d+) column (\\d+) path ");
 
     private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?\\d{3,}");
+    private static final Pattern BELOW_SECRET = Pattern.compile("\\$\\.keys?\\b");
 
     /**
      * Most levels: deeper than any configuration, but shallow enough for the agent's small stacks.
@@ -119,9 +120,11 @@ public final class JsonParser {
             if (key.length() > LONGEST_KEY) {
                 throw new TooMuch("a key may have at most " + LONGEST_KEY + " characters");
             }
+            // After a stray brace, a secret stands in the place of a name.
+            String shown = BELOW_SECRET.matcher(at).lookingAt() ? "***" : key;
             SourcePosition keyPlace =
                     new SourcePosition(
-                            start.line(), start.column(), SourcePosition.member(at, key));
+                            start.line(), start.column(), SourcePosition.member(at, shown));
             mark();
             Json value = value(keyPlace.path());
             SourcePosition first = seen.putIfAbsent(key, keyPlace);

@@ -14,7 +14,7 @@ final class SecretMask {
             Pattern.compile(
                     "(?i)(?:key|kye|kee|secret|passw)(?!_file)[\\w-]{0,20}"
                             // The colon may be doubled, missing, or mistyped.
-                            + "(?:[\"']?\\s{0,100}[:=;][:=;>]?\\s{0,100}|[\"'][ \\t.]{0,100}(?=[\"'\\[]))");
+                            + "(?:[\"']?\\s{0,100}[:=;][:=;>,\\s]{0,100}|[\"'][ \\t.]{0,100}(?=[\"'\\[]))");
 
     /**
      * A key as {@code flip keygen} prints it. A typing error may put one anywhere, drop a few
@@ -22,6 +22,10 @@ final class SecretMask {
      */
     private static final Pattern GENERATED =
             Pattern.compile("(?<![\\w-])(?=[a-z\\d_-]*+[A-Z])[\\w-]{40,}");
+
+    /** Start of a list. A brace starts one, too, if no colon follows its first text. */
+    private static final Pattern LIST =
+            Pattern.compile("\\[|\\{\\s{0,100}\"[^\"]{0,200}\"(?!\\s{0,100}:)");
 
     /** A value whose opening quote is missing. */
     private static final Pattern BARE = Pattern.compile("[^\"'{,}\\r\\n]{1,200}");
@@ -40,9 +44,10 @@ final class SecretMask {
         BitSet hidden = new BitSet();
         Matcher matcher = SECRET.matcher(text);
         Matcher bare = BARE.matcher(text);
+        Matcher list = LIST.matcher(text);
         while (matcher.find()) {
             int start = matcher.end();
-            if (start < text.length() && text.charAt(start) == '[') {
+            if (list.region(start, text.length()).lookingAt()) {
                 hideAll(text, start, hidden);
             } else if (bare.region(start, text.length()).lookingAt()) {
                 hidden.set(start, bare.end());
