@@ -29,6 +29,10 @@ final class Member {
     private Moment detourSince = Moment.FOREVER;
 
     private MemberIdentity current = MemberIdentity.NONE;
+
+    /** Identity that gets the echo. A new one needs that before it can prove itself. */
+    private MemberIdentity echoed = MemberIdentity.NONE;
+
     private final Throttle viewRequests = new Throttle();
     private final Throttle configRequests = new Throttle();
     private final Throttle extraPing = new Throttle();
@@ -53,7 +57,7 @@ final class Member {
         return found == null ? MemberIdentity.NONE : found;
     }
 
-    /** Identity that was heard last. */
+    /** Latest identity that is proven. No recorded or late message replaces it. */
     MemberIdentity current() {
         return current;
     }
@@ -73,8 +77,28 @@ final class Member {
         return found;
     }
 
-    void setCurrent(MemberIdentity memberIdentity) {
-        current = memberIdentity;
+    /** Notes a fresh message. Its echo tells whether it is older than the current identity. */
+    void heardProven(MemberIdentity sender, long echo) {
+        if (sender == current || echo >= current.highestEchoed()) {
+            current = sender;
+            echoed = sender;
+        }
+    }
+
+    void setEchoed(MemberIdentity memberIdentity) {
+        echoed = memberIdentity;
+    }
+
+    /** Sequence number that this server echoes to the member. */
+    long echo() {
+        return echoed.echo();
+    }
+
+    /** Moment at which any identity was last heard, proven or not. */
+    Moment heardAt() {
+        return memberIdentities.values().stream()
+                .map(MemberIdentity::heardAt)
+                .reduce(Moment.NEVER, Moment::later);
     }
 
     RoundTripTime roundTripTime() {
@@ -147,7 +171,7 @@ final class Member {
     private MemberIdentity forgetOldest() {
         MemberIdentity oldest =
                 memberIdentities.values().stream()
-                        .filter(it -> it != current || !it.isProven())
+                        .filter(it -> it != current)
                         .min(
                                 Comparator.comparing(MemberIdentity::isProven)
                                         .thenComparing(MemberIdentity::heardAt))

@@ -63,7 +63,7 @@ final class Members {
         return member == null ? MemberIdentity.NONE : member.identity(identity);
     }
 
-    /** Identity of a server that was heard last; {@link MemberIdentity#NONE} before. */
+    /** Latest proven identity of a server; {@link MemberIdentity#NONE} before. */
     MemberIdentity current(ServerId id) {
         Member member = members.get(id);
         return member == null ? MemberIdentity.NONE : member.current();

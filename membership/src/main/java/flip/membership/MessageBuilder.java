@@ -42,7 +42,7 @@ final class MessageBuilder {
         long echo =
                 body instanceof Message.Ack ack
                         ? ack.pingNumber()
-                        : self.members().current(to).echo();
+                        : self.members().find(to).map(Member::echo).orElse(0L);
         // R20: a server that cannot act on the known view only votes, as before its start sweep.
         boolean active = !viewLag.isTooOld();
         return new Message(

@@ -141,7 +141,7 @@ final class MessageReceiver {
             boolean answers = self.isReached(now, member.id());
             memberIdentity.heardUnproven(now, header.sequenceNumber(), answers);
             if (!answers) {
-                member.setCurrent(memberIdentity);
+                member.setEchoed(memberIdentity);
             }
             return Freshness.UNPROVEN;
         }
@@ -159,7 +159,7 @@ final class MessageReceiver {
             return Freshness.REFUSED;
         }
         memberIdentity.heardProven(now, header.sequenceNumber());
-        member.setCurrent(memberIdentity);
+        member.heardProven(memberIdentity, header.echo());
         boolean isLastWill = message.body() instanceof Message.LastWill;
         memberIdentity.update(header, isLastWill);
         if (isLastWill) {

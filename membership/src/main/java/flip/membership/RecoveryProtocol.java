@@ -182,7 +182,7 @@ final class RecoveryProtocol {
         if (serverState != null && serverState.voter()) {
             return self.members().identity(lost, serverState.identity()).heardAt();
         }
-        return self.members().current(lost).heardAt();
+        return self.members().find(lost).map(Member::heardAt).orElse(Moment.NEVER);
     }
 
     /** Takes an operator's order. */

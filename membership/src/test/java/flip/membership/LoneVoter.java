@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -160,6 +161,12 @@ final class LoneVoter {
     /** Sequence number that the voter echoes to a server. */
     long echoTo(String to) {
         return membership.addHeader(now, new ServerId(to), new Message.Ping()).header().echo();
+    }
+
+    /** Incarnation of a server, as far as the voter knows. */
+    Incarnation incarnationOf(String server) {
+        return Objects.requireNonNull(membership.members(now).get(new ServerId(server)))
+                .incarnation();
     }
 
     /** Sequence number of the last message of the test. */

@@ -120,6 +120,32 @@ final class LoneVoterTest {
         assertThat(voter.echoTo("nx")).as("a new disk gets its turn").isEqualTo(voter.lastNumber());
     }
 
+    /** The incarnation proves that a silent server let go. Without it, the server is fenced. */
+    @Test
+    void aRecordedMessageOfAFormerIdentityDoesNotHideThePresentOne() {
+        LoneVoter voter = new LoneVoter(UP);
+        voter.grants(55);
+        voter.passes(LoneVoter.L.plusMillis(1));
+
+        for (long identity = 40; identity < 50; identity++) {
+            voter.hearsRecorded("nx", identity);
+        }
+
+        assertThat(voter.incarnationOf("nx")).isEqualTo(UP.incarnation());
+    }
+
+    @Test
+    void aLateMessageOfAFormerIdentityDoesNotHideThePresentOne() {
+        LoneVoter voter = new LoneVoter(UP);
+        Message keptBack = voter.message("nx", 44, new Message.Ping());
+        voter.grants(55);
+
+        voter.hears(keptBack);
+
+        assertThat(voter.incarnationOf("nx")).isEqualTo(UP.incarnation());
+        assertThat(voter.echoTo("nx")).isEqualTo(voter.lastNumber());
+    }
+
     /** A stranger may collect requests for minutes. Each answer may have half a megabyte. */
     @Test
     void aBurstOfLateRequestsGetsOneAnswer() {
