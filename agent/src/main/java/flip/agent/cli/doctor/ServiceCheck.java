@@ -14,7 +14,11 @@ import java.util.regex.Pattern;
 /** Checks whether a service manager releases what a dead agent leaves. */
 final class ServiceCheck {
     private static final String USUAL = "flip.service";
-    private static final Pattern UNIT = Pattern.compile("/([^/\n]+\\.service)(?:/[^\n]*)?$");
+
+    /** A user who poses as the agent may choose this name. Root then uses it in commands. */
+    private static final Pattern UNIT =
+            Pattern.compile("/(\\w[\\w:.@\\\\-]*\\.service)(?:/[^\n]*)?$");
+
     private static final String REMEDY =
             "use the unit that `bin/install` brings, or run `flip release` whenever the agent has ended";
 
@@ -62,11 +66,15 @@ final class ServiceCheck {
     /** The unit of a process; empty if it has none. */
     private static String unit(long process) {
         try {
-            String groups = Files.readString(Path.of("/proc/" + process + "/cgroup")).strip();
-            Matcher unit = UNIT.matcher(groups);
-            return unit.find() ? unit.group(1) : "";
+            return unitIn(Files.readString(Path.of("/proc/" + process + "/cgroup")));
         } catch (IOException e) {
             return ""; // The process belongs to another user, or this is not Linux.
         }
+    }
+
+    /** The unit in a list of control groups; empty if there is none. */
+    static String unitIn(String groups) {
+        Matcher unit = UNIT.matcher(groups.strip());
+        return unit.find() ? unit.group(1) : "";
     }
 }
