@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds settings that open this host to attackers (docs/security.md). Keys have their own reader.
+ * Finds settings that open this host to attackers (docs/attacks.md). Keys have their own reader.
  */
 final class HostSafety {
     private final JsonFields file;

@@ -97,7 +97,7 @@ final class DatagramSockets {
         this.counts = counts;
         try {
             // The port is shared only after the bind, so a second agent still finds it in use. The
-            // kernel shares it with no other user (docs/security.md, U4 and U18).
+            // kernel shares it with no other user (docs/attacks.md, U4 and U18).
             shared =
                     open(
                             socket ->
