@@ -37,14 +37,12 @@ sub prepare {
     Flip::Connections::prepare();
     my $filter = $self->{filter} // return "this kernel has no nftables: $self->{no_filter}";
     my $lease = Flip::KernelLease->new($filter, $self->{until});
-    for my $table ($filter->tables) {
-        my ($family, $name) = @$table;
-        my @left = $lease->left_in($name);
-        my @wrong = grep { $_ ne '' } $self->{addresses}->remove(@left);
-        # An address that is still there stays guarded. Nobody renews its lease, so nobody is served.
-        warn "ip_driver: of a former driver: $_\n" for @wrong;
-        $filter->transact(Flip::Nftables::delete_table($family, $name)) unless @wrong;
-    }
+    my @tables = $filter->tables;
+    my @left = map { $lease->left_in(@$_) } @tables;
+    my @wrong = @left ? grep { $_ ne '' } $self->{addresses}->remove(@left) : ();
+    # An address that is still there stays guarded. Nobody renews its lease, so nobody is served.
+    warn "ip_driver: of a former driver: $_\n" for @wrong;
+    $filter->transact(Flip::Nftables::delete_table(@$_)) for grep { !@wrong || $_->[1] ne $lease->{table} } @tables;
     my $why_not = Flip::KernelLease::why_not($filter);
     $self->{kernel_lease} = $lease if $why_not eq '';
     my $leaving = Flip::Leaving->new($filter);

@@ -1,6 +1,12 @@
-# The kernel leases of one driver. The kernel drops packets from and to a guarded address on its interface, unless the address
+# The kernel leases of one driver. The kernel drops packets from and to a guarded address, unless the address
 # is in a certain set. The kernel itself removes it from the set when the lease of its system ends. No process of ours has to
-# be alive for that. All systems and interfaces share one table: making a dozen tables takes longer than a short lease lasts.
+# be alive for that. All systems and interfaces share the tables: making a dozen takes longer than a short lease lasts.
+#
+# Linux answers for an address on every interface, and no kind of table sees all of that. So three tables of one name change together:
+#
+#   netdev   frames on the interface of the address, also the announcements of flip. An element is an interface and an address.
+#   inet     IP packets on any interface, in a tunnel, or from this host. An element is an address.
+#   arp      ARP packets that the kernel sends on any interface. An element is an address.
 #
 # A renewal that comes too late must never take effect, wherever this process may have paused. But the kernel knows only for
 # how long an element shall live from now on, not until when. So there are two slots, of which one is in force:
@@ -18,11 +24,13 @@ use Flip::Place;
 
 use constant {
     ALLOWANCE => 4,   # Milliseconds that a renewal may take, and so the least that a lease ends early.
+    PER_MILLISECOND => 125, # Addresses for which it may take one more. A second try would cost as much again.
     ENDED => 'the lease has ended',
     SHORTEST => 20,   # In the kernel's ticks, a shorter one could become 0, which means without end.
     ETHER_TYPES => [map { pack 'n', $_ } 0x0800, 0x0806, 0x86dd], # IPv4, ARP, IPv6: the only ones that are filtered.
-    NETDEV => Flip::Nftables::NETDEV,
+    NETDEV => Flip::Nftables::NETDEV, INET => Flip::Nftables::INET, ARP => Flip::Nftables::ARP,
 };
+use constant KINDS => (NETDEV, INET, ARP);
 
 # `until` has the end of the lease for each system. The caller keeps it up to date.
 sub new {
@@ -39,10 +47,19 @@ sub element { return pack('L', $_[0]{index}) . $_[0]{bytes} }
 
 sub index_in { return unpack 'L', $_[0] }
 
+# The addresses in these elements, without those that are in the hash. Adds them to it.
+sub addresses_in {
+    my $seen = shift;
+    return grep { !$seen->{$_}++ } map { substr $_, 4 } @_;
+}
+
+# The kinds of tables that have sets for this version of IP.
+sub kinds_for { return $_[0] == 4 ? KINDS : (NETDEV, INET) }
+
 # The places that a table of a former driver guards.
 sub left_in {
-    my ($self, $table) = @_;
-    return if $table ne $self->{table};
+    my ($self, $kind, $table) = @_;
+    return if $kind != NETDEV || $table ne $self->{table};
     return map {
         my $family = $_;
         map {
@@ -52,29 +69,48 @@ sub left_in {
     } 4, 6;
 }
 
-# The text of the table. Neighbour discovery needs no rules: the kernel answers for an IPv6 address from that address.
+# The text of the tables. Neighbour discovery needs no rules: the kernel answers for an IPv6 address from that address.
 sub text {
     my ($table) = @_;
-    my %field = (
-        to4 => 'iif . ip daddr', asked4 => 'iif . arp daddr ip', to6 => 'iif . ip6 daddr',
-        from4 => 'oif . ip saddr', says4 => 'oif . arp saddr ip', from6 => 'oif . ip6 saddr',
-    );
-    my $sets = join '', map { "\tset guarded$_ { type iface_index . ipv${_}_addr; }\n" } 4, 6;
-    for my $slot (qw(a b)) {
-        $sets .= "\tset $slot { type ether_type; }\n";
-        $sets .= join '', map { "\tset $slot$_ { type iface_index . ipv${_}_addr; flags timeout; }\n" } 4, 6;
-    }
-    my $chains = join '', map {
-        my ($name, $family) = ($_, substr $_, -1);
-        "\tchain $name {\n"
-            . join('', map { "\t\tmeta protocol \@$_ $field{$name} \@$_$family return\n" } qw(a b))
-            . "\t\tdrop\n\t}\n";
-    } sort keys %field;
-    my $jumps = sub { join '', map { "\t\t$field{$_} \@guarded" . substr($_, -1) . " goto $_\n" } @_ };
-    return "table netdev $table {\n$sets$chains"
-        . "\tchain incoming {\n" . $jumps->(qw(to4 asked4 to6)) . "\t}\n"
-        . "\tchain outgoing {\n" . $jumps->(qw(from4 says4 from6)) . "\t}\n}\n";
+    return table("netdev $table", 'iface_index . ',
+            [incoming => '', to4 => 'iif . ip daddr', asked4 => 'iif . arp daddr ip', to6 => 'iif . ip6 daddr'],
+            [outgoing => '', from4 => 'oif . ip saddr', says4 => 'oif . arp saddr ip', from6 => 'oif . ip6 saddr'])
+        # Before and after NAT, so that an address which only leads to a container is guarded, too.
+        . table("inet $table", '',
+            [incoming => 'type filter hook prerouting priority -300;', to4 => 'ip daddr', to6 => 'ip6 daddr'],
+            [outgoing => 'type filter hook postrouting priority 300;', from4 => 'ip saddr', from6 => 'ip6 saddr'])
+        . table("arp $table", '', [outgoing => 'type filter hook output priority -300;', says4 => 'arp saddr ip']);
 }
+
+# The text of one table. Each way is a chain: its name, its hook, and the fields that it looks up.
+# The name of a field ends with its version of IP.
+sub table {
+    my ($name, $interface_type, @ways) = @_;
+    my ($chains, %families) = ('');
+    for (@ways) {
+        my ($way, $hook, %field) = @$_;
+        my $jumps = '';
+        for my $each (sort keys %field) {
+            my $family = substr $each, -1;
+            $families{$family} = 1;
+            $jumps .= "\t\t$field{$each} \@guarded$family goto $each\n";
+            $chains .= "\tchain $each {\n"
+                . join('', map { "\t\tmeta protocol \@$_ $field{$each} \@$_$family return\n" } qw(a b))
+                . "\t\tdrop\n\t}\n";
+        }
+        $chains .= "\tchain $way {\n\t\t$hook\n$jumps\t}\n";
+    }
+    my $sets = join '', map { "\tset $_ { type ether_type; }\n" } qw(a b);
+    for my $family (sort keys %families) {
+        my $type = "type ${interface_type}ipv${family}_addr;";
+        $sets .= "\tset guarded$family { $type }\n";
+        $sets .= "\tset $_$family { $type flags timeout; }\n" for qw(a b);
+    }
+    return "table $name {\n$sets$chains}\n";
+}
+
+# The text that deletes the tables, whether they exist or not.
+sub deletion { return join '', map { "table $_ $_[0]\ndelete table $_ $_[0]\n" } qw(netdev inet arp) }
 
 # The text that leads the packets of these interfaces through the table. Takes their names, by number.
 sub hooks {
@@ -91,7 +127,7 @@ sub hooks {
 sub why_not {
     my ($filter) = @_;
     my $table = "$filter->{tag}_try";
-    my $wrong = $filter->run(text($table) . hooks($table, 1 => 'lo') . "delete table netdev $table\n", Flip::Nftables::FIRST);
+    my $wrong = $filter->run(text($table) . hooks($table, 1 => 'lo') . deletion($table), Flip::Nftables::FIRST);
     return $wrong if $wrong =~ /is not here|not supported|No such file|Invalid argument|unknown chain hook|syntax error/;
     warn "ip_driver: the trial of a kernel lease failed: $wrong\n" if $wrong ne '';
     return '';
@@ -127,7 +163,7 @@ sub arm {
     return %wrong;
 }
 
-# Whether the table is as this driver left it. A reload of saved rules, or `nft flush table`, lets each renewal succeed, but
+# Whether the tables are as this driver left them. A reload of saved rules, or `nft flush table`, lets each renewal succeed, but
 # may leave addresses unguarded. If the kernel cannot tell now, the next renewal asks again.
 sub is_intact {
     my ($self) = @_;
@@ -135,7 +171,12 @@ sub is_intact {
     return $now eq ($self->{fingerprint} //= $now);
 }
 
-sub fingerprint { return $_[0]{filter}->fingerprint(NETDEV, $_[0]{table}) }
+sub fingerprint {
+    my ($self) = @_;
+    my $bytes = '';
+    $bytes .= $self->{filter}->fingerprint($_, $self->{table}) // return for KINDS;
+    return $bytes;
+}
 
 # Returns the names of these interfaces, and an error text for each that `nft` cannot name. Both by number. The kernel ignores
 # the rules for an alternative name, and forgets those of an interface that gets another name. The table is then made anew.
@@ -156,14 +197,14 @@ sub names_of {
     return (\%names, \%wrong);
 }
 
-# Makes the table for these interfaces, in place of a former one. Returns an error text, '' for success.
+# Makes the tables for these interfaces, in place of former ones. Returns an error text, '' for success.
 sub make {
     my ($self, $milliseconds, %names) = @_;
     my $table = $self->{table};
     $self->{made} = 0;
-    my $wrong = $self->{filter}->run("table netdev $table\ndelete table netdev $table\n" . text($table) . hooks($table, %names), $milliseconds);
+    my $wrong = $self->{filter}->run(deletion($table) . text($table) . hooks($table, %names), $milliseconds);
     return $wrong if $wrong ne '';
-    my $error = $self->{filter}->transact(map { $self->into("guarded$_", undef, keys %{$self->{guarded}{$_}}) } 4, 6);
+    my $error = $self->{filter}->transact(map { $self->into('guarded', $_, undef, {}, keys %{$self->{guarded}{$_}}) } 4, 6);
     @$self{qw(made hooked)} = (!$error, \%names);
     $self->{fingerprint} = $self->fingerprint;
     return $error ? "error $error" : '';
@@ -185,7 +226,8 @@ sub hook {
 sub arm_slot {
     my ($self, $elements, @places) = @_;
     my ($old, $new) = $self->{slot} eq 'a' ? qw(a b) : qw(b a);
-    for (my $allowance = ALLOWANCE; ; $allowance *= 2) {
+    my $count = 2 * @places + keys(%{$self->{guarded}{4}}) + keys %{$self->{guarded}{6}}; # A new place goes into two sets.
+    for (my $allowance = ALLOWANCE + $count / PER_MILLISECOND; ; $allowance *= 2) {
         my $before = Flip::Clock::now();
         my %left = map { $_ => int($self->{until}{$_} - $before - $allowance) } keys %$elements;
         delete @left{grep { $left{$_} < SHORTEST } keys %left};
@@ -195,22 +237,31 @@ sub arm_slot {
         my @fill = map {
             my $family = $_;
             my @more = map { $_->{family} == $family ? element($_) : () } @places;
-            ($self->into("guarded$family", undef, @more), map { $self->into("$new$family", $left{$_}, @{$elements->{$_}{$family} // []}) } keys %left);
+            # Two systems may have one address on two interfaces. The host holds it for the longer lease.
+            my %seen;
+            (
+                map({ Flip::Nftables::flush($_, $self->{table}, "$new$family") } kinds_for($family)),
+                $self->into('guarded', $family, undef, {}, @more),
+                map { $self->into($new, $family, $left{$_}, \%seen, @{$elements->{$_}{$family} // []}) } sort { $left{$b} <=> $left{$a} } keys %left
+            );
         } 4, 6;
-        return if $self->{filter}->transact(map({ Flip::Nftables::flush(NETDEV, $self->{table}, $_) } $new, "${new}4", "${new}6"), @fill);
+        return if $self->{filter}->transact(map({ Flip::Nftables::flush($_, $self->{table}, $new) } KINDS), @fill);
         next if Flip::Clock::now() - $before > $allowance;
-        return if $self->{filter}->transact(Flip::Nftables::flush(NETDEV, $self->{table}, $old), $self->into($new, undef, @{+ETHER_TYPES}));
+        return if $self->{filter}->transact(
+            map { Flip::Nftables::flush($_, $self->{table}, $old), Flip::Nftables::add($_, $self->{table}, $new, undef, @{+ETHER_TYPES}) } KINDS);
         $self->{slot} = $new;
         return \%left;
     }
 }
 
+# Requests that add elements to a set in each table. The hash has the addresses that are in that set already.
 sub into {
-    my ($self, $set, $timeout, @keys) = @_;
-    return Flip::Nftables::add(NETDEV, $self->{table}, $set, $timeout, @keys);
+    my ($self, $set, $family, $timeout, $seen, @elements) = @_;
+    my @addresses = addresses_in($seen, @elements);
+    return map { Flip::Nftables::add($_, $self->{table}, "$set$family", $timeout, $_ == NETDEV ? @elements : @addresses) } kinds_for($family);
 }
 
-# Stops guarding these places, whose addresses were removed. Deletes the table when it guards nothing.
+# Stops guarding these places, whose addresses were removed. Deletes the tables when they guard nothing.
 sub release {
     my ($self, @places) = @_;
     my @gone = grep { defined delete $self->{guarded}{$_->{family}}{element($_)} } @places;
@@ -218,11 +269,15 @@ sub release {
         return unless @gone && $self->{made};
         my @requests = map {
             my $family = $_;
-            Flip::Nftables::remove(NETDEV, $self->{table}, "guarded$family", map { element($_) } grep { $_->{family} == $family } @gone);
+            my @elements = map { element($_) } grep { $_->{family} == $family } @gone;
+            my %stays = map { substr($_, 4) => 1 } keys %{$self->{guarded}{$family}}; # On another interface.
+            my @addresses = addresses_in(\%stays, @elements);
+            map { Flip::Nftables::remove($_, $self->{table}, "guarded$family", $_ == NETDEV ? @elements : @addresses) } kinds_for($family);
         } 4, 6;
         $self->{made} = 0 == $self->{filter}->transact(@requests);
     } elsif (@gone || $self->{made}) {
-        $self->{filter}->transact(Flip::Nftables::delete_table(NETDEV, $self->{table}));
+        # One by one, because somebody may have deleted one of them.
+        $self->{filter}->transact(Flip::Nftables::delete_table($_, $self->{table})) for KINDS;
         @$self{qw(made hooked)} = (0, {});
     }
 }

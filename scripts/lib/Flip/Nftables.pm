@@ -10,7 +10,7 @@ use Flip::Netlink;
 use constant {
     SUBSYSTEM => 10 << 8, BATCH_BEGIN => 0x10, BATCH_END => 0x11,
     NEW_TABLE => 0, GET_TABLE => 1, DELETE_TABLE => 2, GET_RULE => 7, NEW_ELEMENT => 12, GET_ELEMENT => 13, DELETE_ELEMENT => 14,
-    INET => 1, NETDEV => 5, NESTED => 0x8000, DORMANT => 1,
+    INET => 1, ARP => 3, NETDEV => 5, NESTED => 0x8000, DORMANT => 1,
     KEY_AT => 12,          # In an element, after the heads of three attributes.
     MOST_ELEMENTS => 1000, # A list has at most 64 KiB.
     FIRST => 3000,         # Milliseconds for the `nft` before `hello`. The agent waits 5 s for that.
@@ -165,7 +165,7 @@ sub delete_table {
 sub tables {
     my ($self) = @_;
     my @found;
-    for my $family (INET, NETDEV) {
+    for my $family (INET, ARP, NETDEV) {
         for my $each ($self->{kernel}->list(SUBSYSTEM | GET_TABLE, pack 'C C n', $family, 0, 0)) {
             my $name = unpack 'Z*', Flip::Netlink::attributes(substr $each->[1], 4)->{1} // '';
             push @found, [$family, $name] if $name =~ /^\Q$self->{tag}\E_/;

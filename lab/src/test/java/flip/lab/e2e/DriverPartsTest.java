@@ -128,7 +128,11 @@ class DriverPartsTest {
                                 "print join(' ', map { ($_->[0] & 255, $_->[2] =~ /(guarded4)/, key($_->[2])) } @changes), \".\\n\";",
                                 "@changes = (); $now = 1000; $lease->release($one);",
                                 "print join(' ', map { $_->[0] & 255 } @changes), \".\\n\";"))
-                .containsExactly(".", "the lease has ended.", "14 guarded4 2.", "2.");
+                .containsExactly(
+                        ".",
+                        "the lease has ended.",
+                        "14 guarded4 2 14 guarded4 2 14 guarded4 2.",
+                        "2 2 2.");
     }
 
     @Test
@@ -145,7 +149,7 @@ class DriverPartsTest {
                                 "print +{$lease->arm($one)}->{ip}, \".\\n\";",
                                 "$lease->release($one);",
                                 "print join(' ', map { $_->[0] & 255 } @changes), \" $lease->{made}.\\n\";"))
-                .containsExactly("the lease has ended.", "2 0.");
+                .containsExactly("the lease has ended.", "2 2 2 0.");
     }
 
     @Test

@@ -54,7 +54,7 @@ class KernelLeaseTest {
                 .isLessThan(LEASE.dividedBy(2));
         assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
         assertThat(driver.ask("clock")).startsWith("ok ");
-        assertThat(scene.rules()).doesNotContain("netdev");
+        assertThat(scene.rules()).doesNotContain("_leases");
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
         assertThat(scene.rules()).isEmpty();

@@ -31,7 +31,9 @@ final class SystemsCheck {
                     "add table netdev flip_doctor {"
                             + " set leased { type ipv4_addr; flags timeout; };"
                             + " chain leave { type filter hook egress device lo priority 0;"
-                            + " ip saddr @leased accept; }; }");
+                            + " ip saddr @leased accept; }; };"
+                            + " add table arp flip_doctor {"
+                            + " chain leave { type filter hook output priority 0; }; }");
 
     private final List<SystemSpec> systems;
     private final ScriptFolders folders;

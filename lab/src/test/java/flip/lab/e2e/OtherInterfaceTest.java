@@ -1,0 +1,118 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.DriverScene.ADDRESS;
+import static flip.lab.e2e.DriverScene.GUARDED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Linux answers for an address on every interface. A kernel lease ends on all of them. */
+@NeedsNamespaces
+class OtherInterfaceTest {
+    private static final String SIX = "fd00:90::51";
+    private static final String SIDE = "side";
+    private static final String ON_SIDE = GUARDED.replace(Host.INTERFACE, SIDE);
+    private static final Duration LEASE = Duration.ofMillis(800);
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    /** Nothing listens there, so the answer is a reset. */
+    private static final String CONNECT =
+            """
+            IO::Socket::IP->new(PeerHost => shift, PeerPort => 9, Timeout => 0.4);
+            print $!{ECONNREFUSED} ? 'answered' : 'silent';
+            """;
+
+    @AutoClose private final DriverScene scene = new DriverScene();
+    private final Netns host = scene.host().namespace();
+    private final Netns client = scene.lab().hosts().client().namespace();
+
+    /** The client reaches the addresses through a second cable. */
+    @BeforeEach
+    void layCable() {
+        host.ip("link", "add", SIDE, "up", "type", "veth", "peer", SIDE, "netns", client.name());
+        client.ip("link", "set", SIDE, "up");
+        host.ip("address", "add", "10.8.0.1/24", "dev", SIDE);
+        host.ip("address", "add", "fd00:8::1/64", "dev", SIDE, "nodad");
+        client.ip("address", "add", "10.8.0.2/24", "dev", SIDE);
+        client.ip("address", "add", "fd00:8::2/64", "dev", SIDE, "nodad");
+        client.ip("route", "add", ADDRESS, "via", "10.8.0.1");
+        client.ip("route", "add", SIX, "via", "fd00:8::1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ADDRESS, SIX})
+    void neitherAnotherInterfaceNorTheHostItselfIsServedAfterTheLease(String address) {
+        SpokenDriver driver = holding(address);
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, address));
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(host, address));
+
+        killAndOutlive(driver);
+
+        assertThat(isAnswered(client, address)).as("the client").isFalse();
+        assertThat(isAnswered(host, address)).as("the host").isFalse();
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, "10.8.0.1"));
+    }
+
+    /** A second card on the clients' network would draw them away from the new owner. */
+    @Test
+    void noOtherInterfaceAnswersArpAfterTheLease() {
+        client.ip("route", "replace", ADDRESS, "dev", SIDE);
+        SpokenDriver driver = holding(ADDRESS);
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, ADDRESS));
+        assertThat(client.ip("neigh", "show", ADDRESS, "dev", SIDE)).contains("lladdr");
+
+        killAndOutlive(driver);
+        client.ip("neigh", "flush", "dev", SIDE);
+
+        assertThat(isAnswered(client, ADDRESS)).isFalse();
+        assertThat(client.ip("neigh", "show", ADDRESS, "dev", SIDE)).doesNotContain("lladdr");
+    }
+
+    @Test
+    void anAddressOnTwoInterfacesIsServedWhereItsLeaseLasts() {
+        SpokenDriver driver = holding(ADDRESS);
+        long unused = driver.renew("other", LONG);
+        assertThat(driver.ask("alive other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
+
+        killAndOutlive(driver);
+
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, ADDRESS));
+    }
+
+    @Test
+    void anAddressStaysGuardedWhenAnotherInterfaceReleasesIt() {
+        SpokenDriver driver = holding(ADDRESS);
+        long unused = driver.renew("other", LONG);
+        assertThat(driver.ask("alive other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
+        assertThat(driver.ask("down other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, ADDRESS));
+
+        killAndOutlive(driver);
+
+        assertThat(isAnswered(client, ADDRESS)).isFalse();
+    }
+
+    private SpokenDriver holding(String address) {
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("ip", LONG);
+        assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
+        return driver;
+    }
+
+    private static void killAndOutlive(SpokenDriver driver) {
+        long end = driver.renew("ip", LEASE);
+        assertThat(driver.ask("clock")).startsWith("ok ");
+        driver.signal(Netns.KILL);
+        await().until(() -> System.nanoTime() > end + DriverScene.TOLERANCE.toNanos());
+    }
+
+    private static boolean isAnswered(Netns asker, String address) {
+        return asker.run("perl", "-MIO::Socket::IP", "-e", CONNECT, address).contains("answered");
+    }
+}
