@@ -8,7 +8,9 @@ import flip.agent.host.HostNames;
 import flip.agent.net.ListenAddress;
 import flip.membership.protocol.Server;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,17 +37,13 @@ final class MembersCheck {
 
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
-        int port =
-                settings.catalog()
-                        .configuration()
-                        .roster()
-                        .find(settings.self())
-                        .map(Server::port)
-                        .orElseThrow();
+        Server self =
+                settings.catalog().configuration().roster().find(settings.self()).orElseThrow();
+        int port = self.port();
         if (agent.isEmpty()) {
             findings.add(port(port));
         }
-        // The kernel reserves such a port on one interface only (docs/security.md, U18).
+        // The kernel reserves such a port on one interface only (docs/attacks.md, U18).
         if (port >= FIRST_USER_PORT && LINK_LOCAL.matcher(settings.bindHost()).lookingAt()) {
             findings.add(
                     Finding.warn(
@@ -59,9 +57,32 @@ final class MembersCheck {
                         agent.flatMap(
                                 it -> Optional.ofNullable(it.servers().get(server.id().value())));
                 findings.add(seen.map(it -> seen(server, it)).orElseGet(() -> route(server)));
+                source(self, server).ifPresent(findings::add);
             }
         }
         return findings;
+    }
+
+    /** The other server keeps room only for packets from {@code ip} (docs/attacks.md, S10). */
+    private Optional<Finding> source(Server self, Server other) {
+        try (DatagramSocket socket = new DatagramSocket(0, ListenAddress.of(settings.bindHost()))) {
+            socket.connect(HostNames.SYSTEM.lookUp(other.host()).get(0), other.port());
+            InetAddress source = socket.getLocalAddress();
+            List<InetAddress> own = HostNames.SYSTEM.lookUp(self.host());
+            // On the host itself, its name may mean loopback. What it means to others is not known.
+            if (own.contains(source)
+                    || own.get(0).isLoopbackAddress() != source.isLoopbackAddress()) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    Finding.warn(
+                            "source",
+                            "packets to %s leave from %s, not from %s, so a flood can crowd them out"
+                                    .formatted(other.id(), source.getHostAddress(), self.host()),
+                            "set `bind` to the address in `ip`. Behind NAT, let a firewall drop the packets of strangers"));
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+            return Optional.empty(); // The checks of the port and of the server report that.
+        }
     }
 
     private static Finding seen(Server server, ServerReport report) {

@@ -122,6 +122,27 @@ class DoctorCommandTest {
                 .hasSize(named ? 1 : 0);
     }
 
+    /** The routes of loopback choose 127.0.0.1. */
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.2, 0.0.0.0, true",
+        "127.0.0.2, 127.0.0.3, true",
+        "127.0.0.2, 127.0.0.2, false",
+        "127.0.0.1, 0.0.0.0, false"
+    })
+    void packetsThatLeaveFromAnotherAddressAreNamed(String ip, String bind, boolean named)
+            throws IOException {
+        Path file = file(SCRIPTS, "{}");
+        String rest = Files.readString(file).substring(1).replaceFirst("127.0.0.1", ip);
+        Files.writeString(file, "{\"bind\": \"" + bind + "\"," + rest);
+
+        Ended ended = doctor(file);
+
+        assertThat(ended.findings())
+                .filteredOn(each -> each.found().startsWith("packets to flip2 leave from"))
+                .hasSize(named ? 1 : 0);
+    }
+
     @Test
     void aRefusedConfigurationIsTheOnlyFinding() throws IOException {
         Path file = Files.writeString(folder.resolve("flip.json"), "{\"servers\": 3}");
