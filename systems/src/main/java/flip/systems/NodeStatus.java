@@ -55,14 +55,15 @@ public record NodeStatus(
         ImmutableSortedMap<DatumName, String> rivals) {
 
     /**
-     * Servers that are up, and have not said that they act on the view of that epoch. Such a server
-     * may still have the former configuration. Two servers without a vote seldom talk, so they know
-     * that of each other only just after a round trip.
+     * Servers that are up, and have not said that they act on the view of that epoch, with a lease.
+     * Such a server may still have the former configuration. Two servers without a vote seldom
+     * talk, so they know that of each other only just after a round trip.
      */
     public ImmutableList<ServerId> behind(long epoch) {
         boolean votes = view.voters().contains(self);
         return servers.entrySet().stream()
-                .filter(it -> it.getValue().state().equals("up") && it.getValue().settled() < epoch)
+                .filter(it -> it.getValue().state().equals("up"))
+                .filter(it -> it.getValue().settled() < epoch || !it.getValue().leased())
                 .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());

@@ -120,6 +120,21 @@ class NodeTest {
                         it -> assertThat(it.behind()).isLessThan(Duration.ofSeconds(1)));
     }
 
+    /** Without a lease, a server does not acquire its data again with their new config. */
+    @Test
+    void aServerWithoutALeaseIsBehindAlthoughItHasSettled() {
+        Neighborhood all = formed(documented());
+        Neighborhood.House flip = all.house("flip");
+        all.passes(Duration.ofSeconds(3));
+        long epoch = flip.node().view().epoch();
+        assertThat(flip.status().behind(epoch)).isEmpty();
+
+        all.house("flip1").gets = it -> !(it instanceof Message.Ack || it instanceof Message.Relay);
+        all.passes(Duration.ofSeconds(3));
+
+        assertThat(flip.status().behind(epoch)).containsExactly(Given.id("flip1"));
+    }
+
     /** R20. A check that flaps makes the views. */
     @Test
     void aServerWithoutTheConfigurationGivesWayAlthoughNewViewsKeepComing() {
