@@ -44,6 +44,7 @@ public final class SealedEndpoint implements AutoCloseable {
 
     private final EventLoop loop;
     private final InetSocketAddress at;
+    private final OwnAddress own;
     private final NetworkEventLog counts = new NetworkEventLog(System::nanoTime, log::warn);
     private final Opener opener;
 
@@ -66,6 +67,7 @@ public final class SealedEndpoint implements AutoCloseable {
             throws BindRefused {
         this.loop = group.next();
         this.at = at;
+        this.own = new OwnAddress(at.getAddress(), BindRefused::isOfThisHost);
         this.keys = keys;
         this.sealer = new Sealer(keys, new SecureRandom());
         this.opener = new Opener(keys);
@@ -230,12 +232,7 @@ public final class SealedEndpoint implements AutoCloseable {
 
     /** Reason why no server can reach this one any more; empty while the host has its address. */
     public Optional<String> trouble() {
-        return BindRefused.isOfThisHost(at.getAddress())
-                ? Optional.empty()
-                : Optional.of(
-                        at.getAddress().getHostAddress()
-                                + ", on which this agent listens, is gone from this host: restore"
-                                + " it, or correct `ip` in the file and restart the agent");
+        return own.trouble();
     }
 
     /**
