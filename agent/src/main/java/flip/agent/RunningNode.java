@@ -200,7 +200,9 @@ final class RunningNode implements AutoCloseable {
     }
 
     private static String removed(DatumName name) {
-        return name + " was missing on this host for seconds: another program removes it";
+        return name
+                + " was missing on this host for seconds: another program removes it, or this"
+                + " agent hung";
     }
 
     private static String putBack(DatumName name) {
