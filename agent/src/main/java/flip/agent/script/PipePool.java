@@ -69,7 +69,9 @@ final class PipePool {
      */
     void topUp() {
         try {
-            fill(stock.isEmpty() ? 0 : BATCH / 2); // An empty one may have been deleted for good.
+            synchronized (this) { // An empty stock may have been deleted for good.
+                fill(stock.isEmpty() ? 0 : BATCH / 2);
+            }
         } catch (IOException e) {
             // The run that finds no pipe tries again, and reports the reason.
         }

@@ -1,6 +1,7 @@
 package flip.agent.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -30,6 +31,23 @@ class PipePoolTest {
         assertThat(second).isNotEqualTo(first).exists();
         assertThat(Files.getPosixFilePermissions(first.getParent())).hasSize(3);
         pipes.delete();
+        assertThat(parent).isEmptyDirectory();
+    }
+
+    /** A script may end at the same moment as the agent. */
+    @Test
+    void aRefillThatWaitsForTheDeletionMakesNoNewFolder() throws Exception {
+        PipePool pipes = new PipePool(parent);
+        pipes.take();
+        Thread refill = new Thread(pipes::topUp);
+
+        synchronized (pipes) {
+            refill.start();
+            await().until(() -> refill.getState() == Thread.State.BLOCKED);
+            pipes.delete();
+        }
+        refill.join();
+
         assertThat(parent).isEmptyDirectory();
     }
 
