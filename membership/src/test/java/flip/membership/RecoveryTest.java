@@ -137,6 +137,17 @@ final class RecoveryTest {
                 .isEqualTo(cluster.get("c").view().clusterId());
     }
 
+    /** No view names its identity yet, and it has proven none. */
+    @Test
+    void aFirstRecoveryIsRefusedWhileALostVoterIsHeard() {
+        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        cluster.cut("a", "b").start("a", "b").runFor(SECOND);
+
+        cluster.recover("a", "b", "c");
+
+        assertThat(cluster.get("a").recoveryOutcome()).startsWith("refused: b was heard by a ");
+    }
+
     @Test
     void recoveryIsRefusedWhileARemainingVoterIsSilent() {
         Conversation cluster = formed("a", "b", "c", "d", "e");
