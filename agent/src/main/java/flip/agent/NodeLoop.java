@@ -333,7 +333,7 @@ final class NodeLoop implements World {
     }
 
     private void transmit(ServerId to, Message message) {
-        addresses.send(bound(), to, Wire.encode(message));
+        addresses.send(bound(), message.header().sender(), to, Wire.encode(message));
     }
 
     @Override

@@ -68,8 +68,8 @@ final class ServerAddresses implements AutoCloseable {
     /** Address of each host in the roster, as far as it is known. */
     private final Map<String, InetAddress> found = new ConcurrentHashMap<>();
 
-    /** Whether an address may have lost its server since the last packet. */
-    private final AtomicBoolean hasChanged = new AtomicBoolean();
+    /** Whether the address of a server may have changed since the last packet. */
+    private final AtomicBoolean hasChanged = new AtomicBoolean(true);
 
     private final UnlistedAddresses unlistedAddresses = new UnlistedAddresses();
 
@@ -189,8 +189,11 @@ final class ServerAddresses implements AutoCloseable {
     }
 
     /** Sends to a server. Without an address, the payload is lost. Only on the event loop. */
-    void send(SealedEndpoint endpoint, ServerId to, byte[] payload) {
+    void send(SealedEndpoint endpoint, ServerId self, ServerId to, byte[] payload) {
         if (hasChanged.getAndSet(false)) {
+            roster.find(self)
+                    .flatMap(this::reached)
+                    .ifPresent(own -> endpoint.sendFrom(own.getAddress()));
             endpoint.keepOnly(
                     roster.servers().stream()
                             .map(this::reached)

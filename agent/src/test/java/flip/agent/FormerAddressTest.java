@@ -89,7 +89,8 @@ class FormerAddressTest {
     }
 
     private void send() throws Exception {
-        loop.submit(() -> addresses.send(endpoint, B, new byte[1])).get(20, TimeUnit.SECONDS);
+        loop.submit(() -> addresses.send(endpoint, new ServerId("a"), B, new byte[1]))
+                .get(20, TimeUnit.SECONDS);
     }
 
     private boolean isFloodLimited() throws Exception {

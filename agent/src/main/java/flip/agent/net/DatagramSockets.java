@@ -73,6 +73,12 @@ final class DatagramSockets {
     private final DatagramChannel shared;
     private final Map<InetSocketAddress, DatagramChannel> ofServers = new HashMap<>();
 
+    /** Address by which the other servers know this one. Until it is known, that of {@code at}. */
+    private InetAddress source;
+
+    /** The shared socket, or a second one like it on {@code source}. */
+    private DatagramChannel ofSource;
+
     /** Longer than any datagram of flip, so that an oversized one is noticed. */
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(Sealer.DATAGRAM_LIMIT_BYTES + 1);
 
@@ -108,7 +114,59 @@ final class DatagramSockets {
         } catch (IOException | UnsupportedOperationException e) {
             throw BindRefused.of("udp", at, e);
         }
+        source = at.getAddress();
+        ofSource = shared;
         listen(shared);
+    }
+
+    /**
+     * Sends from this address, although the port is open on all. The kernel might choose another
+     * one, even one from a forged router advertisement. The other servers would take those packets
+     * for a stranger's, and a flood could crowd them out.
+     */
+    void sendFrom(InetAddress own) {
+        if (!shared.isOpen() || own.equals(source)) {
+            return;
+        }
+        InetAddress next = ListenAddress.source(at.getAddress(), own);
+        if (next.equals(source)) {
+            return;
+        }
+        try {
+            DatagramChannel socket = next.equals(at.getAddress()) ? shared : openShared(next);
+            if (ofSource != shared) {
+                close(ofSource);
+            }
+            source = next;
+            ofSource = socket;
+            keepOnly(Set.of());
+        } catch (IOException e) {
+            // An IPv6 address may be too new. The next look-up of a name tries again.
+            log.debug("cannot send from {}: {}", next, e.toString());
+        }
+    }
+
+    private DatagramChannel openShared(InetAddress address) throws IOException {
+        DatagramChannel opened =
+                open(
+                        socket ->
+                                join(socket, address)
+                                        .setOption(StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
+        listen(opened);
+        return opened;
+    }
+
+    /** Binds one more socket to the port. */
+    private DatagramChannel join(DatagramChannel socket, InetAddress address) throws IOException {
+        return socket.setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                .bind(new InetSocketAddress(address, at.getPort()));
+    }
+
+    /** Address from which packets go to that one. The wildcard leaves the choice to the kernel. */
+    InetAddress sourceFor(InetSocketAddress to) {
+        boolean sameVersion =
+                source instanceof Inet4Address == to.getAddress() instanceof Inet4Address;
+        return sameVersion ? source : at.getAddress();
     }
 
     /**
@@ -121,7 +179,8 @@ final class DatagramSockets {
         if (listed && !ofServers.containsKey(server) && shared.isOpen()) {
             expect(server);
         }
-        if (shared.send(buffer.clear().put(datagram).flip(), server) > 0) {
+        DatagramChannel socket = sourceFor(server).equals(source) ? ofSource : shared;
+        if (socket.send(buffer.clear().put(datagram).flip(), server) > 0) {
             return true;
         }
         // Packets to others may fill the shared buffer. The socket of the server is only the second
@@ -145,6 +204,7 @@ final class DatagramSockets {
 
     void close() {
         close(shared);
+        close(ofSource);
         ofServers.values().forEach(DatagramSockets::close);
     }
 
@@ -160,12 +220,7 @@ final class DatagramSockets {
     private void expect(InetSocketAddress server) {
         try {
             requireRoute(server);
-            DatagramChannel own =
-                    open(
-                            socket ->
-                                    socket.setOption(StandardSocketOptions.SO_REUSEPORT, true)
-                                            .bind(at)
-                                            .connect(server));
+            DatagramChannel own = open(socket -> join(socket, sourceFor(server)).connect(server));
             ofServers.put(server, own);
             listen(own);
         } catch (IOException e) {
@@ -177,7 +232,7 @@ final class DatagramSockets {
     /** Until it is connected, a new socket takes datagrams of others. So a trial comes first. */
     private void requireRoute(InetSocketAddress server) throws IOException {
         try {
-            open(trial -> trial.bind(new InetSocketAddress(at.getAddress(), 0)).connect(server))
+            open(trial -> trial.bind(new InetSocketAddress(sourceFor(server), 0)).connect(server))
                     .close();
         } catch (BindException e) {
             // A user may have taken all free ports. The socket itself needs none of them.
@@ -223,6 +278,7 @@ final class DatagramSockets {
      * and anybody can forge those. Netty's own channel would read nothing else meanwhile.
      */
     private void read(DatagramChannel socket, SelectionKey key) {
+        boolean isShared = socket == shared || socket == ofSource;
         int newSalts = 0;
         if (beforeTimers == 0) {
             loop.execute(() -> beforeTimers = 0);
@@ -234,7 +290,7 @@ final class DatagramSockets {
                 if (!(socket.receive(buffer.clear()) instanceof InetSocketAddress from)) {
                     // The kernel wakes the loop for a datagram with a wrong checksum, and then
                     // drops it.
-                    if (reads == 0 && socket == shared && isTurnUsedUp()) {
+                    if (reads == 0 && isShared && isTurnUsedUp()) {
                         counts.count(NetworkEvent.DAMAGED_FLOOD, at);
                         pause(key);
                     }
@@ -242,20 +298,20 @@ final class DatagramSockets {
                 }
                 byte[] datagram = new byte[buffer.flip().remaining()];
                 buffer.get(datagram);
-                if (socket != shared
+                if (!isShared
                         && !payloadIntake.hasKnownSalt(datagram)
                         && ++newSalts > MOST_NEW_SALTS) {
                     counts.count(NetworkEvent.NEW_SALTS, from);
                     continue;
                 }
                 payloadIntake.received(from, datagram);
-                if (socket == shared && isTurnUsedUp()) {
+                if (isShared && isTurnUsedUp()) {
                     counts.count(NetworkEvent.FLOOD, from);
                     pause(key);
                     return;
                 }
             } catch (IOException e) {
-                if (socket == shared) {
+                if (isShared) {
                     counts.count(NetworkEvent.RECEIVE_FAILED, at);
                 }
             }

@@ -24,4 +24,20 @@ public final class ListenAddress {
         boolean ipv4 = found.stream().anyMatch(Inet4Address.class::isInstance);
         return InetAddresses.forString(ipv4 ? "0.0.0.0" : "::");
     }
+
+    /**
+     * Returns the address from which an agent sends: its own, if it listens on all addresses and
+     * this host has that one. Otherwise the one on which it listens.
+     *
+     * @param own address that the server's {@code ip} means on this host
+     */
+    public static InetAddress source(InetAddress listening, InetAddress own) {
+        // Loopback reaches no other host. A link-local address reaches only those on its link.
+        boolean usable =
+                listening.isAnyLocalAddress()
+                        && !own.isLoopbackAddress()
+                        && !own.isLinkLocalAddress()
+                        && (own instanceof Inet4Address || !(listening instanceof Inet4Address));
+        return usable && BindRefused.isOfThisHost(own) ? own : listening;
+    }
 }

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Outbound frames, each over its own connection. A frame over the limits is dropped and counted, as
@@ -45,17 +46,21 @@ final class OutboundTransfers {
     private final EventLoop loop;
     private final NetworkEventLog counts;
     private final Duration timeout;
-    private final InetSocketAddress local;
+    private final Function<InetSocketAddress, InetAddress> source;
     private final Map<Transfer, Channel> underWay = new LinkedHashMap<>();
 
     /**
-     * Sends from {@code local}, the address that the other servers know, even on a host with many.
+     * Sends from the address that {@code source} names for each receiver, even on a host with many.
      */
-    OutboundTransfers(EventLoop loop, NetworkEventLog counts, Duration timeout, InetAddress local) {
+    OutboundTransfers(
+            EventLoop loop,
+            NetworkEventLog counts,
+            Duration timeout,
+            Function<InetSocketAddress, InetAddress> source) {
         this.loop = loop;
         this.counts = counts;
         this.timeout = timeout;
-        this.local = new InetSocketAddress(local, 0);
+        this.source = source;
     }
 
     /**
@@ -109,6 +114,7 @@ final class OutboundTransfers {
                             .option(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
                             .disableResolver()
                             .handler(this);
+            InetSocketAddress local = new InetSocketAddress(source.apply(to), 0);
             ChannelFuture connected =
                     local.getAddress().isAnyLocalAddress()
                             ? bootstrap.connect(to)

@@ -10,6 +10,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.security.SecureRandom;
@@ -78,7 +79,7 @@ public final class SealedEndpoint implements AutoCloseable {
         this.inboundTransfers =
                 new InboundTransfers(frameOpener, counts, transferTimeout, udp::isOfServer);
         this.outboundTransfers =
-                new OutboundTransfers(loop, counts, transferTimeout, at.getAddress());
+                new OutboundTransfers(loop, counts, transferTimeout, udp::sourceFor);
 
         try {
             this.tcp = awaitBound("tcp", connections().bind(at));
@@ -139,6 +140,11 @@ public final class SealedEndpoint implements AutoCloseable {
         } else {
             sendDatagram(to, payload, listed);
         }
+    }
+
+    /** Names the address by which the other servers know this one. Only on the event loop. */
+    public void sendFrom(InetAddress address) {
+        udp.sendFrom(address);
     }
 
     /** Puts all other addresses under the limits for strangers. Only on the event loop. */

@@ -34,6 +34,39 @@ class HostNameTest {
         scene.awaitTable(ALL_UP);
     }
 
+    /**
+     * The others keep no room for packets from another address, so a flood would crowd them out.
+     */
+    @Test
+    void aServerWithANameSendsFromItsAddressWhateverItsRoutesPrefer() {
+        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        file.serverIds().forEach(id -> file.server(id).addProperty("ip", id + ".example.org"));
+        Netns host = scene.host("flip").namespace();
+        String second = Hosts.NET + 200;
+        host.ip("address", "add", second + "/24", "dev", Host.INTERFACE);
+        host.ip("route", "replace", Hosts.NET + "0/24", "dev", Host.INTERFACE, "src", second);
+        host.run(
+                "nft",
+                "add table ip t { chain c { type filter hook output priority 0; ip saddr "
+                        + second
+                        + " drop; }; }");
+        String hosts = scene.script("hosts", hostsOf("none"), "rw-r--r--");
+
+        for (String server : file.serverIds()) {
+            scene.agents().startAfter(server, "mount --bind " + hosts + " /etc/hosts");
+        }
+
+        scene.awaitTable(ALL_UP);
+        assertThat(host.run("ss", "-Hun").lines()).hasSize(2).noneMatch(it -> it.contains(second));
+        ClusterFile next = file.copy(); // Too long for a datagram.
+        next.json()
+                .getAsJsonObject("cluster")
+                .getAsJsonObject("config")
+                .addProperty("note", "long ".repeat(2000));
+        String path = scene.script("next.json", next.json().toString(), "rw-------");
+        scene.ask("flip", "apply", path, "--yes");
+    }
+
     @Test
     void aServerThatLosesItsAddressSaysSoAndGoesOnWhenItIsBack() {
         scene.documented(Timings.SHORT).policy("stop");

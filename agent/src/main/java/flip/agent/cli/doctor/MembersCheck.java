@@ -65,21 +65,31 @@ final class MembersCheck {
 
     /** The other server keeps room only for packets from {@code ip} (docs/attacks.md, S10). */
     private Optional<Finding> source(Server self, Server other) {
-        try (DatagramSocket socket = new DatagramSocket(0, ListenAddress.of(settings.bindHost()))) {
+        try (DatagramSocket socket = new DatagramSocket(null)) {
+            List<InetAddress> own = HostNames.SYSTEM.lookUp(self.host());
+            InetAddress listening = ListenAddress.of(settings.bindHost());
+            InetAddress first =
+                    own.stream()
+                            .filter(it -> it.getClass() == listening.getClass())
+                            .findFirst()
+                            .orElse(own.get(0));
+            socket.bind(new InetSocketAddress(ListenAddress.source(listening, first), 0));
             socket.connect(HostNames.SYSTEM.lookUp(other.host()).get(0), other.port());
             InetAddress source = socket.getLocalAddress();
-            List<InetAddress> own = HostNames.SYSTEM.lookUp(self.host());
-            // On the host itself, its name may mean loopback. What it means to others is not known.
-            if (own.contains(source)
-                    || own.get(0).isLoopbackAddress() != source.isLoopbackAddress()) {
+            // On the host itself, its name may mean loopback. Then only `bind` tells its address.
+            boolean onlyBindTells = first.isLoopbackAddress() && !source.isLoopbackAddress();
+            if (own.contains(source) || (onlyBindTells && !listening.isAnyLocalAddress())) {
                 return Optional.empty();
             }
             return Optional.of(
                     Finding.warn(
                             "source",
-                            "packets to %s leave from %s, not from %s, so a flood can crowd them out"
-                                    .formatted(other.id(), source.getHostAddress(), self.host()),
-                            "set `bind` to the address in `ip`. Behind NAT, let a firewall drop the packets of strangers"));
+                            "packets to %s leave from %s, not from %s, so a flood may crowd them out"
+                                    .formatted(
+                                            other.id(),
+                                            source.getHostAddress(),
+                                            first.getHostAddress()),
+                            "set `bind` to the address that the other servers know. Behind NAT, let a firewall drop the packets of strangers"));
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return Optional.empty(); // The checks of the port and of the server report that.
         }
