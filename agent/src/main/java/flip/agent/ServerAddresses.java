@@ -68,7 +68,7 @@ final class ServerAddresses implements AutoCloseable {
     /** Address of each host in the roster, as far as it is known. */
     private final Map<String, InetAddress> found = new ConcurrentHashMap<>();
 
-    /** Whether the address of a server may have changed since the last packet. */
+    /** Set when the address of a server may have changed since the last packet. */
     private final AtomicBoolean hasChanged = new AtomicBoolean(true);
 
     private final UnlistedAddresses unlistedAddresses = new UnlistedAddresses();
