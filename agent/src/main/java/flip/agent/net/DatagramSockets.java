@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DatagramSockets {
     /** Most datagrams from the shared socket in one turn: enough for 250 servers behind NAT. */
-    private static final int MOST_SHARED = 200;
+    static final int MOST_SHARED = 200;
 
     private static final Duration TURN = Duration.ofMillis(100);
 
@@ -305,6 +305,9 @@ final class DatagramSockets {
                     continue;
                 }
                 payloadIntake.received(from, datagram);
+                if (!key.isValid()) {
+                    return; // The answer found that an address has changed, and closed this socket.
+                }
                 if (isShared && isTurnUsedUp()) {
                     counts.count(NetworkEvent.FLOOD, from);
                     pause(key);
