@@ -96,7 +96,7 @@ final class NodeLoop implements World {
         this.clock = clock;
         this.catalog = settings.catalog();
         this.addresses = addresses;
-        this.unsafe = settings.unsafe();
+        this.unsafe = nodeServices.unsafe(settings);
         this.driverAdapter =
                 new DriverAdapter(nodeServices.drivers(), settings, clock, node::leaseUntil);
         this.watchAdapter =

@@ -1,5 +1,6 @@
 package flip.agent;
 
+import flip.agent.config.Settings;
 import flip.agent.driver.AddressWatch;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
@@ -12,6 +13,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.CatalogCache;
 import flip.systems.placement.Plan;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,5 +51,12 @@ record NodeServices(
     KeyMessages keyMessages(
             ServerId self, Supplier<Catalog> inForce, BiConsumer<ServerId, Message> send) {
         return new KeyMessages(self, keys, () -> inForce.get().configuration().roster(), send);
+    }
+
+    /** Reasons why this server forms no new cluster: those of its file, or else a stored key. */
+    List<String> unsafe(Settings settings) {
+        return settings.unsafe().isEmpty()
+                ? keys.unsafeForNewCluster().stream().toList()
+                : settings.unsafe();
     }
 }

@@ -123,6 +123,11 @@ public final class ClusterKeys {
         return Optional.of(trouble).filter(it -> !it.isEmpty()).or(this::weakKey);
     }
 
+    /** Reason why no new cluster may form with the stored keys; empty if one may. */
+    public Optional<String> unsafeForNewCluster() {
+        return weakKey().map(found -> file() + " has a key that can be guessed: delete that file");
+    }
+
     /** The reader of the file finds the weak keys in it. A stored one may have left the file. */
     private Optional<String> weakKey() {
         return secrets.stream()

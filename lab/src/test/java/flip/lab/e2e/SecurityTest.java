@@ -93,6 +93,21 @@ class SecurityTest {
         assertThat(scene.lab().timeline().since(begun)).isEmpty();
     }
 
+    /** The stored keys count, and not that of the file. */
+    @Test
+    void noNewClusterFormsWithAWeakKeyThatWasLeftInDataDir() {
+        ClusterFile file = scene.documented(Timings.SHORT);
+
+        for (String server : file.serverIds()) {
+            Path keys = scene.agents().dataDir(server).resolve("keys");
+            scene.agents().startAfter(server, "echo '[\"secret\"]' >" + keys);
+        }
+
+        awaitLine(
+                scene.agents().agent("flip"),
+                "halted: no new cluster forms: .*keys has a key that can be guessed");
+    }
+
     @Test
     void aFormedClusterStartsWithUnsafeSettingsAndShowsThem() {
         ClusterFile file = scene.allUp(Timings.SHORT);
