@@ -63,6 +63,7 @@ final class ServerAddresses implements AutoCloseable {
 
     private final Resolver resolver;
     private final boolean ipv4;
+    private final boolean listensOnAll;
     private volatile Roster roster;
 
     /** Address of each host in the roster, as far as it is known. */
@@ -82,7 +83,10 @@ final class ServerAddresses implements AutoCloseable {
     /** Names that had no usable address at the last look-up. */
     private final Set<String> troubled = ConcurrentHashMap.newKeySet();
 
-    /** Starts the look-ups. It has no thread as long as there are no names. */
+    /**
+     * Starts the look-ups. It has no thread without names, unless the agent listens on all
+     * addresses.
+     */
     private final ScheduledExecutorService clock =
             new ScheduledThreadPoolExecutor(1, THREADS, new ThreadPoolExecutor.DiscardPolicy());
 
@@ -103,6 +107,7 @@ final class ServerAddresses implements AutoCloseable {
         this.resolver = resolver;
         this.roster = roster;
         this.ipv4 = own instanceof Inet4Address;
+        this.listensOnAll = own.isAnyLocalAddress();
         take(roster);
     }
 
@@ -143,7 +148,7 @@ final class ServerAddresses implements AutoCloseable {
                 found.put(server.host(), InetAddresses.forString(server.host()));
             }
         }
-        if (!from.servers().stream().allMatch(ServerAddresses::isAddress)) {
+        if (listensOnAll || !from.servers().stream().allMatch(ServerAddresses::isAddress)) {
             clock.execute(this::lookUpAll);
         }
     }
@@ -218,6 +223,7 @@ final class ServerAddresses implements AutoCloseable {
     private void lookUpAll() {
         next.cancel(false);
         next = clock.schedule(this::lookUpAll, LOOKUP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        hasChanged.set(true); // The host may have got the address of this server meanwhile.
         for (Server server : roster.servers()) {
             if (!isAddress(server) && underWay.add(server.host())) {
                 begin(server);

@@ -141,7 +141,7 @@ final class DatagramSockets {
             ofSource = socket;
             keepOnly(Set.of());
         } catch (IOException e) {
-            // An IPv6 address may be too new. The next look-up of a name tries again.
+            // An IPv6 address may be too new. The caller tries again later.
             log.debug("cannot send from {}: {}", next, e.toString());
         }
     }

@@ -4,6 +4,7 @@ import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
 import static flip.lab.e2e.Scene.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -65,6 +66,21 @@ class HostNameTest {
                 .addProperty("note", "long ".repeat(2000));
         String path = scene.script("next.json", next.json().toString(), "rw-------");
         scene.ask("flip", "apply", path, "--yes");
+    }
+
+    @Test
+    void aServerThatListensOnAllAddressesSendsFromItsOwnOnceItHasThat() {
+        scene.documented(Timings.SHORT).json().addProperty("bind", "0.0.0.0");
+        Netns host = scene.host("flip").namespace();
+        String own = scene.host("flip").ip();
+        host.ip("address", "del", own + "/24", "dev", Host.INTERFACE);
+        host.ip("address", "add", Hosts.NET + "200/24", "dev", Host.INTERFACE);
+        scene.agents().start("flip");
+        await().atMost(PATIENCE).until(() -> host.run("ss", "-Hun").lines().count() == 2);
+
+        host.ip("address", "add", own + "/24", "dev", Host.INTERFACE);
+
+        await().atMost(PATIENCE).until(() -> host.run("ss", "-Hun").contains(own + ":"));
     }
 
     @Test
