@@ -53,7 +53,8 @@ final class ReplayCommand implements Callable<Integer> {
                 case READ_ONLY -> ExitCode.NOT_COMPARED;
             };
         } catch (DumpRefused e) {
-            throw new CommandFailed(ExitCode.NOT_COMPARED, String.valueOf(e.getMessage()));
+            throw new CommandFailed(
+                    ExitCode.NOT_COMPARED, OutputLines.printable(String.valueOf(e.getMessage())));
         }
     }
 }

@@ -12,14 +12,17 @@ import flip.agent.admin.StatusReport;
 import flip.agent.admin.StatusReport.Health;
 import flip.agent.cli.common.ExitCode;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -330,6 +333,19 @@ class CommandsTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.NOT_COMPARED);
         assertThat(ended.err()).contains(file.toString(), "is not a dump").hasLineCount(1);
+    }
+
+    /** A dump may come from a captured server. Its first line is quoted in the error. */
+    @Test
+    void aRefusedDumpDoesNotClearTheTerminal() throws IOException {
+        Path file = folder.resolve("a.dump.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+            out.write("\033[H\033[J\033[32mall calls are equal\n".getBytes(StandardCharsets.UTF_8));
+        }
+
+        Ended ended = flip("debug", "replay", file.toString());
+
+        assertThat(ended.err()).contains("all calls are equal").doesNotContain("\033");
     }
 
     private static AdminSource source(Health health) {
