@@ -16,7 +16,7 @@ use constant {
     PATIENCE => 0.1, # Seconds for the child that resets. A busy host needs some of that to run it at all.
 };
 
-# Children that were killed, and may still hang in the kernel.
+# Children that outlasted the wait. They may hang in the kernel.
 my @unended;
 
 sub new {
@@ -33,22 +33,30 @@ sub prepare {
 # and not even KILL ends the wait for it. Without a child, no connection is reset.
 sub reset_in_child {
     my ($milliseconds, @places) = @_;
-    @unended = grep { waitpid($_, POSIX::WNOHANG()) == 0 } @unended;
-    my $child = pipe(my $ended, my $running) ? fork : undef;
+    my ($child, $ended) = in_child(sub { Flip::Connections->new->reset_all($milliseconds, @places) });
     return warn "ip_driver: connections were not reset, so their clients must time out. No process could be started: $!\n" unless defined $child;
+    return if $ended;
+    kill KILL => $child;
+    warn "ip_driver: connections were not reset in time: their clients must time out. A process may hang on a socket\n";
+}
+
+# Runs a function in a child, and waits for a short time. Returns its process id, and whether it has ended. Returns nothing
+# if no process could be started.
+sub in_child {
+    my ($work) = @_;
+    @unended = grep { waitpid($_, POSIX::WNOHANG()) == 0 } @unended;
+    my $child = (pipe(my $ended, my $running) ? fork : undef) // return;
     if (!$child) {
         # A child that hangs must not keep the driver's lock, or its pipes to the agent.
         opendir my $files, '/proc/self/fd' or POSIX::_exit(1);
         POSIX::close($_) for grep { /^\d+$/ && $_ != fileno $running } readdir $files;
-        eval { Flip::Connections->new->reset_all($milliseconds, @places) };
-        POSIX::_exit(0);
+        POSIX::_exit(eval { $work->(); 1 } ? 0 : 1);
     }
     close $running;
     vec(my $reads = '', fileno $ended, 1) = 1;
-    return waitpid $child, 0 if select($reads, undef, undef, PATIENCE) > 0;
-    kill KILL => $child;
+    return ($child, waitpid $child, 0) if select($reads, undef, undef, PATIENCE) > 0;
     push @unended, $child;
-    warn "ip_driver: connections were not reset in time: their clients must time out. A process may hang on a socket\n";
+    return ($child, 0);
 }
 
 # Resets as many connections as the time allows, but the first ones even on a host that is too busy for that.

@@ -8,6 +8,7 @@ use Flip::Announcements;
 use Flip::Clock;
 use Flip::Connections;
 use Flip::KernelLease;
+use Flip::Nat;
 use Flip::Leaving;
 use Flip::Lines;
 use Flip::Nftables;
@@ -40,6 +41,7 @@ sub prepare {
     my @tables = $filter->tables;
     my @left = map { $lease->left_in(@$_) } @tables;
     my @wrong = @left ? grep { $_ ne '' } $self->{addresses}->remove(@left) : ();
+    Flip::Nat::end_connections(@left);
     # An address that is still there stays guarded. Nobody renews its lease, so nobody is served.
     warn "ip_driver: of a former driver: $_\n" for @wrong;
     $filter->transact(Flip::Nftables::delete_table(@$_)) for grep { !@wrong || $_->[1] ne $lease->{table} } @tables;
@@ -151,6 +153,7 @@ sub release {
     $self->drop(@places) if $self->{leaving};
     Flip::Connections::reset_in_child(LONGEST_RESET, @places);
     my @wrong = $self->{addresses}->remove(@places);
+    Flip::Nat::end_connections(@places);
     for my $place (map { $wrong[$_] eq '' ? $places[$_] : () } 0 .. $#places) {
         my $name = $self->{owner}{$place->key} // next;
         delete $self->{held}{$name};

@@ -1,0 +1,67 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.DriverScene.ADDRESS;
+import static flip.lab.e2e.DriverScene.GUARDED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A host publishes a port by NAT, as Docker does. The kernel remembers each such connection. */
+@NeedsNamespaces
+class NatTest {
+    private static final String SIX = "fd00:90::51";
+
+    private static final String PUBLISHED =
+            "add table inet nat { chain in { type nat hook prerouting priority -100;"
+                    + " fib daddr type local udp dport 80 redirect to :81; }; }";
+
+    /** Always the same connection. Nothing listens, so the answer is an error of ICMP. */
+    private static final String ASK =
+            """
+            $s = IO::Socket::IP->new(Proto => 'udp', LocalPort => 4000, PeerHost => shift, PeerPort => 80) or die $@;
+            $s->send('?'); vec($ready, fileno $s, 1) = 1;
+            print select($ready, undef, undef, 0.4) ? 'answered' : 'silent';
+            """;
+
+    @AutoClose private final DriverScene scene = new DriverScene();
+    private final Netns host = scene.host().namespace();
+    private final Netns client = scene.lab().hosts().client().namespace();
+
+    @ParameterizedTest
+    @CsvSource({ADDRESS + ", false", SIX + ", false", ADDRESS + ", true"})
+    void aReleaseEndsThatConnection(String address, boolean byTheNextDriver) {
+        host.run("nft", PUBLISHED);
+        host.run(
+                "sh",
+                "-c",
+                "cd /proc/sys/net; echo 0 >ipv4/icmp_ratelimit; echo 0 >ipv6/icmp/ratelimit");
+        // The client has missed the announcements of the next owner.
+        boolean six = address.equals(SIX);
+        host.ip("address", "add", "fd00:8::1/64", "dev", Host.INTERFACE, "nodad");
+        client.ip("address", "add", "fd00:8::2/64", "dev", Host.INTERFACE, "nodad");
+        client.ip("route", "add", address, "via", six ? "fd00:8::1" : scene.host().ip());
+        SpokenDriver driver = scene.driver();
+        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(address));
+
+        if (byTheNextDriver) {
+            driver.signal(Netns.KILL);
+            assertThat(driver.exitCode()).isNotZero();
+            driver = scene.driver();
+        } else {
+            assertThat(driver.ask("down ip " + address + " " + GUARDED)).isEqualTo("ok");
+        }
+        assertThat(driver.ask("clock")).startsWith("ok ");
+
+        await().atMost(Duration.ofSeconds(10)).until(() -> !isAnswered(address));
+    }
+
+    private boolean isAnswered(String address) {
+        return client.run("perl", "-MIO::Socket::IP", "-e", ASK, address).contains("answered");
+    }
+}
