@@ -17,6 +17,7 @@ class NatTest {
 
     private static final String PUBLISHED =
             "add table inet nat { chain in { type nat hook prerouting priority -100;"
+                    + " fib daddr type local udp dport 80 dnat ip6 to [fd00:8::1]:81;"
                     + " fib daddr type local udp dport 80 redirect to :81; }; }";
 
     /** Always the same connection. Nothing listens, so the answer is an error of ICMP. */
