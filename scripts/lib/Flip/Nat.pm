@@ -3,6 +3,7 @@
 package Flip::Nat;
 use strict;
 use warnings;
+use Errno ();
 use Flip::Connections;
 use Flip::Netlink;
 
@@ -37,7 +38,7 @@ sub delete_all {
         return 1;
     });
     # One that has ended meanwhile is no error.
-    Flip::Netlink->new(Flip::Netlink::NETFILTER)->ask(@requests);
+    die "the kernel keeps a connection\n" if grep { $_ && $_ != Errno::ENOENT } Flip::Netlink->new(Flip::Netlink::NETFILTER)->ask(@requests);
 }
 
 # The request that deletes a connection, if that goes to one of these addresses.
