@@ -44,7 +44,7 @@ sub prepare {
     Flip::Nat::end_connections(@left);
     # An address that is still there stays guarded. Nobody renews its lease, so nobody is served.
     warn "ip_driver: of a former driver: $_\n" for @wrong;
-    $filter->transact(Flip::Nftables::delete_table(@$_)) for grep { !@wrong || $_->[1] ne $lease->{table} } @tables;
+    $filter->transact(Flip::Nftables::delete_table(@$_)) for grep { !@wrong || !$lease->is_for_leases($_->[1]) } @tables;
     my $why_not = Flip::KernelLease::why_not($filter);
     $self->{kernel_lease} = $lease if $why_not eq '';
     my $leaving = Flip::Leaving->new($filter);

@@ -36,7 +36,8 @@ use constant KINDS => (NETDEV, INET, ARP);
 sub new {
     my ($class, $filter, $until) = @_;
     return bless {
-        filter => $filter, table => "$filter->{tag}_leases", until => $until, slot => 'a', made => 0,
+        filter => $filter, until => $until, slot => 'a', made => 0,
+        table => "$filter->{tag}_leases2", spare => "$filter->{tag}_leases", # The names take turns: see `make`.
         guarded => {4 => {}, 6 => {}}, # The system of each element.
         hooked => {},                  # By number, the name of each interface whose packets pass the table.
     }, $class;
@@ -56,10 +57,15 @@ sub addresses_in {
 # The kinds of tables that have sets for this version of IP.
 sub kinds_for { return $_[0] == 4 ? KINDS : (NETDEV, INET) }
 
+sub is_for_leases {
+    my ($self, $table) = @_;
+    return scalar grep { $_ eq $table } @$self{qw(table spare)};
+}
+
 # The places that a table of a former driver guards.
 sub left_in {
     my ($self, $kind, $table) = @_;
-    return if $kind != NETDEV || $table ne $self->{table};
+    return if $kind != NETDEV || !$self->is_for_leases($table);
     return map {
         my $family = $_;
         map {
@@ -198,16 +204,19 @@ sub names_of {
 }
 
 # Makes the tables for these interfaces, in place of former ones. Returns an error text, '' for success.
+# New tables guard nothing. So they get the spare name, and one transaction fills them and deletes the former ones.
 sub make {
     my ($self, $milliseconds, %names) = @_;
-    my $table = $self->{table};
+    my ($former, $table) = @$self{qw(table spare)};
     $self->{made} = 0;
     my $wrong = $self->{filter}->run(deletion($table) . text($table) . hooks($table, %names), $milliseconds);
     return $wrong if $wrong ne '';
-    my $error = $self->{filter}->transact(map { $self->into('guarded', $_, undef, {}, keys %{$self->{guarded}{$_}}) } 4, 6);
-    @$self{qw(made hooked)} = (!$error, \%names);
+    my @fill = map { into($table, 'guarded', $_, undef, {}, keys %{$self->{guarded}{$_}}) } 4, 6;
+    my $error = $self->{filter}->transact(@fill, map { Flip::Nftables::delete_table($_, $former) } KINDS);
+    return "error $error" if $error;
+    @$self{qw(table spare made hooked)} = ($table, $former, 1, \%names);
     $self->{fingerprint} = $self->fingerprint;
-    return $error ? "error $error" : '';
+    return '';
 }
 
 # Adds those of the interfaces that the table lacks. Returns an error text for each that it still lacks, by number.
@@ -241,8 +250,9 @@ sub arm_slot {
             my %seen;
             (
                 map({ Flip::Nftables::flush($_, $self->{table}, "$new$family") } kinds_for($family)),
-                $self->into('guarded', $family, undef, {}, @more),
-                map { $self->into($new, $family, $left{$_}, \%seen, @{$elements->{$_}{$family} // []}) } sort { $left{$b} <=> $left{$a} } keys %left
+                into($self->{table}, 'guarded', $family, undef, {}, @more),
+                map { into($self->{table}, $new, $family, $left{$_}, \%seen, @{$elements->{$_}{$family} // []}) }
+                    sort { $left{$b} <=> $left{$a} } keys %left
             );
         } 4, 6;
         return if $self->{filter}->transact(map({ Flip::Nftables::flush($_, $self->{table}, $new) } KINDS), @fill);
@@ -256,9 +266,9 @@ sub arm_slot {
 
 # Requests that add elements to a set in each table. The hash has the addresses that are in that set already.
 sub into {
-    my ($self, $set, $family, $timeout, $seen, @elements) = @_;
+    my ($table, $set, $family, $timeout, $seen, @elements) = @_;
     my @addresses = addresses_in($seen, @elements);
-    return map { Flip::Nftables::add($_, $self->{table}, "$set$family", $timeout, $_ == NETDEV ? @elements : @addresses) } kinds_for($family);
+    return map { Flip::Nftables::add($_, $table, "$set$family", $timeout, $_ == NETDEV ? @elements : @addresses) } kinds_for($family);
 }
 
 # Stops guarding these places, whose addresses were removed. Deletes the tables when they guard nothing.
@@ -276,8 +286,11 @@ sub release {
         } 4, 6;
         $self->{made} = 0 == $self->{filter}->transact(@requests);
     } elsif (@gone || $self->{made}) {
-        # One by one, because somebody may have deleted one of them.
-        $self->{filter}->transact(Flip::Nftables::delete_table($_, $self->{table})) for KINDS;
+        my @requests;
+        for my $table (@$self{qw(table spare)}) {
+            push @requests, Flip::Nftables::delete_table($_, $table) for KINDS;
+        }
+        $self->{filter}->transact(@requests);
         @$self{qw(made hooked)} = (0, {});
     }
 }

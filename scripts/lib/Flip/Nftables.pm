@@ -156,9 +156,10 @@ sub sleep_or_wake {
     return request(NEW_TABLE, 0, $family, named(1, $table) . Flip::Netlink::attribute(2, pack 'N', $flags));
 }
 
+# Requests that delete a table, whether it exists or not.
 sub delete_table {
     my ($family, $table) = @_;
-    return request(DELETE_TABLE, 0, $family, named(1, $table));
+    return map { request($_, 0, $family, named(1, $table)) } NEW_TABLE, DELETE_TABLE;
 }
 
 # All tables with our tag, also those of former drivers: [family, name] each.

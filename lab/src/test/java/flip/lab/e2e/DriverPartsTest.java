@@ -127,12 +127,12 @@ class DriverPartsTest {
                                 "sub key { $_[0] =~ /\\x0a\\0\\0(.)/s ? ord $1 : 0 }",
                                 "print join(' ', map { ($_->[0] & 255, $_->[2] =~ /(guarded4)/, key($_->[2])) } @changes), \".\\n\";",
                                 "@changes = (); $now = 1000; $lease->release($one);",
-                                "print join(' ', map { $_->[0] & 255 } @changes), \".\\n\";"))
+                                "print join(' ', map { $_->[2] =~ /t_(\\w+)/ } grep { ($_->[0] & 255) == 2 } @changes), \".\\n\";"))
                 .containsExactly(
                         ".",
                         "the lease has ended.",
                         "14 guarded4 2 14 guarded4 2 14 guarded4 2.",
-                        "2 2 2.");
+                        "leases leases leases leases2 leases2 leases2.");
     }
 
     @Test
@@ -147,9 +147,10 @@ class DriverPartsTest {
                                 "my $one = Flip::Place->found(4, \"\\x0a\\0\\0\\1\", 32, 2);",
                                 "$one->{system} = 'ip';",
                                 "print +{$lease->arm($one)}->{ip}, \".\\n\";",
-                                "$lease->release($one);",
-                                "print join(' ', map { $_->[0] & 255 } @changes), \" $lease->{made}.\\n\";"))
-                .containsExactly("the lease has ended.", "2 2 2 0.");
+                                "@changes = (); $lease->release($one);",
+                                "print join(' ', map { $_->[2] =~ /t_(\\w+)/ } grep { ($_->[0] & 255) == 2 } @changes), \" $lease->{made}.\\n\";"))
+                .containsExactly(
+                        "the lease has ended.", "leases leases leases leases2 leases2 leases2 0.");
     }
 
     @Test

@@ -273,6 +273,35 @@ class KernelLeaseTest {
         driver.signal(Netns.KILL);
 
         scene.assertNobodyIsServedAfter(end);
+        assertThat(scene.driver().ask("clock")).startsWith("ok ");
+        assertThat(scene.addresses()).as("after the start of the next driver").isEmpty();
+    }
+
+    /** After a refusal the driver makes its tables anew, and the kernel refuses to fill those. */
+    @Test
+    void aKernelWithoutMemoryForARenewalStillEndsTheLease() throws IOException {
+        Path full = folder.resolve("full");
+        SpokenDriver driver =
+                scene.start(
+                        scene.changed(
+                                "my $was = \\&Flip::Nftables::transact;",
+                                "*Flip::Nftables::transact = sub {",
+                                "    return -e '%s' ? Errno::ENOMEM() : $was->(@_);"
+                                        .formatted(full),
+                                "};"));
+        assertThat(driver.next()).startsWith("hello 1 ");
+        long unused = driver.renew("ip", LONG);
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+        scene.awaitAnswer();
+        long end = driver.renew("ip", LEASE);
+        assertThat(driver.ask("clock")).startsWith("ok ");
+
+        Files.createFile(full);
+        unused = driver.renew("ip", LONG);
+        assertThat(driver.next()).startsWith("refused renew ip no kernel lease: ");
+        driver.signal(Netns.KILL);
+
+        scene.assertNobodyIsServedAfter(end);
     }
 
     @Test
