@@ -293,9 +293,10 @@ final class Holding {
         };
     }
 
-    DatumStatus status() {
+    DatumStatus status(DesiredState desiredState) {
         Optional<String> failure =
                 lastFailure.isEmpty() ? Optional.empty() : Optional.of(lastFailure);
-        return new DatumStatus(state, aliveFailures + downFailures, failure);
+        boolean outdated = isAliveOrStarting() && desiredState.isOutdated(configuredDatum());
+        return new DatumStatus(state, aliveFailures + downFailures, failure, outdated);
     }
 }

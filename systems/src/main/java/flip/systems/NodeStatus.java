@@ -144,8 +144,10 @@ public record NodeStatus(
      * @param state state of the datum
      * @param failures number of failed runs in a row
      * @param lastFailure reason of the last failure; empty after a success
+     * @param outdated whether the datum is held with another tool or config than the one in force
      */
-    public record DatumStatus(HoldingState state, int failures, Optional<String> lastFailure) {}
+    public record DatumStatus(
+            HoldingState state, int failures, Optional<String> lastFailure, boolean outdated) {}
 
     /** State of a datum between acquisition and release. */
     public enum HoldingState {

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /** Builds the systems' part of a {@link NodeStatus}: the plan, and what this server holds. */
 final class SystemStatusBuilder {
     private static final DatumStatus NOT_HELD =
-            new DatumStatus(HoldingState.DOWN, 0, Optional.empty());
+            new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
 
     private SystemStatusBuilder() {}
 
@@ -48,7 +48,9 @@ final class SystemStatusBuilder {
                         group,
                         new GroupStatus(
                                 ImmutableList.of(),
-                                ImmutableSortedMap.of(holding.name().datum(), holding.status()),
+                                ImmutableSortedMap.of(
+                                        holding.name().datum(),
+                                        holding.status(reconciler.desiredState())),
                                 ImmutableSortedSet.of()));
             }
         }
@@ -70,7 +72,11 @@ final class SystemStatusBuilder {
         for (ConfiguredDatum datum : placed.configuredData()) {
             data.put(
                     datum.datum().id(),
-                    reconciler.holdings().find(datum.name()).map(Holding::status).orElse(NOT_HELD));
+                    reconciler
+                            .holdings()
+                            .find(datum.name())
+                            .map(it -> it.status(reconciler.desiredState()))
+                            .orElse(NOT_HELD));
         }
         return new GroupStatus(
                 placed.owners(),

@@ -277,6 +277,8 @@ public final class StatusReportBuilder {
                                                         + " should be alive here and is "
                                                         + lower(here.state())
                                                 : what + " is not held here without a lease");
+                            } else if (here.outdated()) {
+                                problems.add(what + " is still held here with its former settings");
                             }
                         });
     }

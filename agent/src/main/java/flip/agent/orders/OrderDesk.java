@@ -142,6 +142,9 @@ public final class OrderDesk {
                         + (lagging.isEmpty()
                                 ? count(moves, next, "went")
                                 : ", but " + String.join(", ", lagging))
+                        + (next.revision().isPaused() && !change.differences().isEmpty()
+                                ? ". Held data keep their former settings until `flip resume`"
+                                : "")
                         + (change.hint().isEmpty() ? "" : ". " + change.hint());
         return new OrderAnswer(
                 OrderAnswer.DONE,

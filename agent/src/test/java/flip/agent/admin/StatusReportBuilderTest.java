@@ -49,7 +49,7 @@ class StatusReportBuilderTest {
     private ImmutableSet<Header.Problem> told = ImmutableSet.of();
     private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
     private ImmutableList<ServerId> intended = ImmutableList.of(SELF);
-    private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty());
+    private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty(), false);
     private Optional<String> waitingFor = Optional.empty();
     private Optional<String> diskTrouble = Optional.empty();
 
@@ -267,7 +267,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aDatumThatIsNotWhereItShouldBeDegrades() {
-        here = new DatumStatus(HoldingState.ACQUIRING, 0, Optional.empty());
+        here = new DatumStatus(HoldingState.ACQUIRING, 0, Optional.empty(), false);
 
         assertThat(report().problems())
                 .containsExactly("ip 10.0.0.1 should be alive here and is acquiring");
@@ -275,7 +275,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aServerWithoutALeaseSaysWhyADatumIsNotHere() {
-        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty());
+        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
         leased = false;
 
         assertThat(report().problems())
@@ -285,7 +285,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aScriptThatFailsDegradesWithItsReason() {
-        here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("exit code 3"));
+        here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("exit code 3"), false);
 
         assertThat(report().problems())
                 .containsExactly("the script of ip 10.0.0.1 failed here 2 times: exit code 3");
