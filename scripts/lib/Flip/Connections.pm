@@ -31,13 +31,42 @@ sub prepare {
 
 # Runs `reset_all` in a child, and waits for a short time only. A reset needs the lock of the socket. Any user can hold that lock,
 # and not even KILL ends the wait for it. Without a child, no connection is reset.
+# Returns whether the child has ended, and left connections for `end_the_rest`.
 sub reset_in_child {
     my ($milliseconds, @places) = @_;
-    my ($child, $ended) = in_child(sub { Flip::Connections->new->reset_all($milliseconds, @places) });
-    return warn "ip_driver: connections were not reset, so their clients must time out. No process could be started: $!\n" unless defined $child;
-    return if $ended;
-    kill KILL => $child;
-    warn "ip_driver: connections were not reset in time: their clients must time out. A process may hang on a socket\n";
+    my ($child, $ended) = in_child(sub { Flip::Connections->new->reset_all($milliseconds, @places) or die "some are left\n" });
+    return $? != 0 if $ended;
+    if (defined $child) {
+        kill KILL => $child;
+        warn "ip_driver: connections were not reset in time: their clients must time out. A process may hang on a socket\n";
+    } else {
+        warn "ip_driver: connections were not reset, so their clients must time out. No process could be started: $!\n";
+    }
+    return 0;
+}
+
+# Ends all connections of places whose addresses were removed. Those of IPv6 would go on sending. The child may outlast the wait,
+# and the address may come back. So the child lists the connections first, and touches no later one.
+sub end_the_rest {
+    my @places = @_;
+    return unless @places;
+    my ($child, $ended) = in_child(sub {
+        my $self = Flip::Connections->new;
+        my @requests;
+        while (my @some = splice @places, 0, MOST_CONDITIONS) {
+            for my $family (AF_INET, AF_INET6) {
+                $self->of($family, sub { push @requests, resets($family, @_); 1 }, @some);
+            }
+        }
+        $self->{reset}->ask(splice @requests, 0, MOST_AT_ONCE) while @requests;
+    });
+    warn "ip_driver: connections of a released address were not ended: they may go on sending\n" if !defined $child || ($ended && $?);
+}
+
+# The requests that reset connections, given the kernel's ids.
+sub resets {
+    my ($family, @connections) = @_;
+    return map { [RESET, 0, pack('C C C C L a48', $family, TCP, 0, 0, STATES, $_)] } @connections;
 }
 
 # Runs a function in a child, and waits for a short time. Returns its process id, and whether it has ended. Returns nothing
@@ -60,7 +89,7 @@ sub in_child {
 }
 
 # Resets as many connections as the time allows, but the first ones even on a host that is too busy for that.
-# Old kernels cannot reset any; clients then time out.
+# Old kernels cannot reset any; clients then time out. Returns whether it got through the list.
 sub reset_all {
     my ($self, $milliseconds, @places) = @_;
     my $until = Flip::Clock::now() + $milliseconds;
@@ -72,12 +101,12 @@ sub reset_all {
         while (@connections && $in_time->()) {
             $begun = 1;
             my @now = splice @connections, 0, MOST_AT_ONCE;
-            $done += grep { !$_ } $self->{reset}->ask(map { [RESET, 0, pack('C C C C L a48', $family, TCP, 0, 0, STATES, $_)] } @now);
+            $done += grep { !$_ } $self->{reset}->ask(resets($family, @now));
         }
         $datagrams++ if $done;
         return $in_time->();
     };
-    eval {
+    return eval {
         while (my @some = splice @places, 0, MOST_CONDITIONS) {
             for my $family (AF_INET, AF_INET6) {
                 # Between two datagrams the kernel remembers a count. When connections go meanwhile, it skips others.
@@ -87,6 +116,7 @@ sub reset_all {
                 } while $datagrams > 1;
             }
         }
+        1;
     };
 }
 

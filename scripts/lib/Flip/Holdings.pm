@@ -42,6 +42,7 @@ sub prepare {
     my @left = map { $lease->left_in(@$_) } @tables;
     my @wrong = @left ? grep { $_ ne '' } $self->{addresses}->remove(@left) : ();
     Flip::Nat::end_connections(@left);
+    Flip::Connections::end_the_rest(@left);
     # An address that is still there stays guarded. Nobody renews its lease, so nobody is served.
     warn "ip_driver: of a former driver: $_\n" for @wrong;
     $filter->transact(Flip::Nftables::delete_table(@$_)) for grep { !@wrong || !$lease->is_for_leases($_->[1]) } @tables;
@@ -151,7 +152,7 @@ sub release {
     return unless @places;
     $self->{announcements}->end(@places);
     $self->drop(@places) if $self->{leaving};
-    Flip::Connections::reset_in_child(LONGEST_RESET, @places);
+    push @{$self->{connected}}, @places if Flip::Connections::reset_in_child(LONGEST_RESET, @places);
     my @wrong = $self->{addresses}->remove(@places);
     Flip::Nat::end_connections(@places);
     for my $place (map { $wrong[$_] eq '' ? $places[$_] : () } 0 .. $#places) {
@@ -177,6 +178,7 @@ sub drop {
 # The rest of a release, for which nobody has to wait.
 sub after_release {
     my ($self) = @_;
+    Flip::Connections::end_the_rest(@{delete $self->{connected} // []}); # While the drop or the kernel lease silences them.
     $self->{leaving}->lift if $self->{leaving} && delete $self->{to_lift};
     $self->forget(@{delete $self->{gone} // []});
 }

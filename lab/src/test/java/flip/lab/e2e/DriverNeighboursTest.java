@@ -1,10 +1,12 @@
 package flip.lab.e2e;
 
+import static flip.lab.e2e.DriverScene.GUARDED;
 import static flip.lab.e2e.DriverScene.ON_ETH0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Closer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -112,6 +115,49 @@ class DriverNeighboursTest {
                     .hasMessage("Connection reset");
         }
         assertThat(driver.exitCode()).isZero();
+    }
+
+    /** A connection of IPv6 goes on sending after its address is gone. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void connectionsForWhichAReleaseHasNoTimeEndAfterIt(boolean byTheNextDriver)
+            throws IOException {
+        String address = "fd00:90::1";
+        Netns host = scene.host().namespace();
+        SpokenDriver driver =
+                scene.start(
+                        scene.changed(
+                                "my $all = \\&Flip::Connections::reset_all;",
+                                "*Flip::Connections::reset_all = sub { $all->(shift, 0, @_[1 .. $#_]) };"));
+        assertThat(driver.next()).startsWith("hello ");
+        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        assertThat(driver.ask("alive ip %s %s".formatted(address, GUARDED))).isEqualTo("ok");
+        Supplier<String> open = () -> host.run("ss", "-Htn", "state", "established").strip();
+        try (Closer sockets = Closer.create()) {
+            sockets.register(
+                    host.call(
+                            () ->
+                                    ServerSocketChannel.open()
+                                            .bind(new InetSocketAddress(PORT), 200)));
+            for (int each = 0; each < 150; each++) {
+                sockets.register(
+                        client().call(
+                                        () ->
+                                                SocketChannel.open(
+                                                        new InetSocketAddress(address, PORT))));
+            }
+            await().atMost(SpokenDriver.PATIENCE).until(() -> open.get().lines().count() == 150);
+
+            if (byTheNextDriver) {
+                driver.signal(Netns.KILL);
+                assertThat(driver.exitCode()).isNotZero();
+                assertThat(scene.driver().ask("clock")).startsWith("ok ");
+            } else {
+                assertThat(driver.ask("down ip %s %s".formatted(address, GUARDED))).isEqualTo("ok");
+            }
+
+            await().atMost(Duration.ofSeconds(10)).until(() -> open.get().isEmpty());
+        }
     }
 
     /** A reset waits for the lock of the socket, and any user can hold that. */
