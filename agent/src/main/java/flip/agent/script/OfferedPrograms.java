@@ -115,7 +115,7 @@ public record OfferedPrograms(ScriptsDirs dirs, ImmutableSortedSet<String> paths
                         path ->
                                 "the cluster has used "
                                         + path
-                                        + ", which is not listed in \"programs\" on this host. It stays offered until the agent starts in a cluster that no longer uses it")
+                                        + ", which is not listed in \"programs\" on this host. It stays offered. Remove it from the cluster, wait until `down` has succeeded here, and then restart the agent")
                 .toList();
     }
 
