@@ -11,6 +11,7 @@ import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,14 +85,8 @@ public final class Plugins {
 
     private static Map<String, Plugin> in(Path folder, String name) throws IOException {
         Path jar = folder.resolve(name);
-        Optional<FileAccess> open =
-                Stream.of(folder, jar)
-                        .flatMap(it -> FileAccess.of(it).stream())
-                        .filter(FileAccess::isOpen)
-                        .findFirst();
-        if (open.isPresent()) {
-            throw new IOException("other users can change it: run `" + open.get().remedy() + "`");
-        }
+        requireTrusted(folder);
+        requireTrusted(jar);
         Map<String, Plugin> found = new TreeMap<>();
         for (Plugin plugin :
                 ServiceLoader.load(
@@ -102,6 +97,20 @@ public final class Plugins {
             throw new IOException("it lists no plugin in META-INF/services/flip.plugin.Plugin");
         }
         return found;
+    }
+
+    /** Below a folder such as /tmp, any user can make a link, or a path that is missing now. */
+    private static void requireTrusted(Path path) throws IOException {
+        Optional<FileAccess> link = FileAccess.of(path, LinkOption.NOFOLLOW_LINKS);
+        Optional<FileAccess> target = FileAccess.of(path);
+        if (link.isEmpty() || target.isEmpty()) {
+            throw new IOException("cannot find the owner of " + path);
+        }
+        Optional<FileAccess> open =
+                link.filter(FileAccess::isForeign).or(() -> target.filter(FileAccess::isOpen));
+        if (open.isPresent()) {
+            throw new IOException("other users can change it: run `" + open.get().remedy() + "`");
+        }
     }
 
     void add(String name, Plugin plugin) {

@@ -5,6 +5,7 @@ import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -134,13 +135,20 @@ public final class ScriptFolders {
         return check(file);
     }
 
-    /** The owner of a path could put any script there. */
+    /**
+     * The owner of a path, or of a link there, could put any script in its place. Below a folder
+     * such as /tmp, any user can make a path that is missing now.
+     */
     private boolean isTrusted(Path path) {
         try {
             return !path.getFileSystem().supportedFileAttributeViews().contains("unix")
-                    || trusted.test((Integer) Files.getAttribute(path, "unix:uid"));
+                    || (trusted.test(
+                                    (Integer)
+                                            Files.getAttribute(
+                                                    path, "unix:uid", LinkOption.NOFOLLOW_LINKS))
+                            && trusted.test((Integer) Files.getAttribute(path, "unix:uid")));
         } catch (IOException e) {
-            return true; // Nothing is there: then no script is, and that is told.
+            return false; // The caller says that no script is there.
         }
     }
 
@@ -156,7 +164,7 @@ public final class ScriptFolders {
                             .permissions()
                             .contains(PosixFilePermission.OTHERS_WRITE);
         } catch (IOException e) {
-            return false; // As above.
+            return false; // The start of the script reports the error.
         }
     }
 

@@ -2,12 +2,14 @@ package flip.agent.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.agent.script.ScriptRun;
 import flip.plugin.Plugin;
 import flip.systems.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,6 +95,25 @@ class PluginsTest {
         assertThat(plugins.problems().toString())
                 .containsSubsequence(
                         "bad (check) is switched off", "deep", "broken.jar is switched off");
+    }
+
+    /** Below a folder such as /tmp, that user could lead the link to any folder, at any time. */
+    @Test
+    void noJarIsLoadedThroughALinkOfAnotherUser() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        Files.writeString(folder.resolve("a.jar"), "noise");
+        Path link = Files.createSymbolicLink(folder.resolve("link"), folder);
+        Files.setAttribute(link, "unix:uid", 65534, LinkOption.NOFOLLOW_LINKS);
+
+        assertThat(Plugins.load(link).problems().toString()).contains("other users can change it");
+    }
+
+    /** Another user could put it back between the look at its owner and its use. */
+    @Test
+    void aJarWhoseOwnerIsNotKnownIsNotLoaded() throws IOException {
+        Files.createSymbolicLink(folder.resolve("a.jar"), folder.resolve("away"));
+
+        assertThat(Plugins.load(folder).problems().toString()).contains("cannot find the owner of");
     }
 
     /** A plugin may quote its config, which comes from any server. */

@@ -6,9 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import flip.agent.script.ScriptFolders.Found;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,6 +143,40 @@ class ScriptFoldersTest {
 
         script(second.resolve("ip_up"));
         assertThat(ours.find("ip_up")).isEqualTo(new Found.Script(second.resolve("ip_up")));
+    }
+
+    /** Below a folder such as /tmp, that user could lead the link to any folder, at any time. */
+    @Test
+    void aLinkOfAThirdUserIsPassedOver() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        script(first.resolve("ip_up"));
+        Path link = Files.createSymbolicLink(place.resolve("link"), first);
+        ScriptFolders ours = new ScriptFolders(List.of(link), owner -> owner == 0);
+        assertThat(ours.find("ip_up")).isInstanceOf(Found.Script.class);
+
+        Files.setAttribute(link, "unix:uid", 65534, LinkOption.NOFOLLOW_LINKS);
+
+        assertThat(ours.find("ip_up")).isInstanceOf(Found.Nothing.class);
+    }
+
+    /** Another user could make the folder between the look at its owner and its use. */
+    @Test
+    void aFolderThatComesAndGoesIsNeverTrusted() throws IOException {
+        script(first.resolve("ip_up"));
+        Path away = place.resolve("away");
+        ScriptFolders ours = new ScriptFolders(List.of(first), owner -> false);
+        CompletableFuture<Set<Found>> searches =
+                CompletableFuture.supplyAsync(
+                        () ->
+                                IntStream.range(0, 20_000)
+                                        .mapToObj(it -> ours.find("ip_up"))
+                                        .collect(Collectors.toSet()));
+
+        while (!searches.isDone()) {
+            Files.move(Files.move(first, away), first);
+        }
+
+        assertThat(searches.join()).singleElement().asString().contains("there is no script");
     }
 
     @Test
