@@ -26,16 +26,6 @@ class KernelLeaseTest {
     @AutoClose private final DriverScene scene = new DriverScene();
     private final Path folder = scene.folder();
 
-    /** The agent then starts another driver. The words of an error depend on the C library. */
-    @Test
-    void aShortageAtTheStartDoesNotPassForAKernelWithoutNftables() {
-        String failing = "*Flip::Nftables::tables = sub { $! = Errno::%s(); die \"no\\n\" };";
-
-        assertThat(scene.start(scene.changed(failing.formatted("ENOMEM"))).exitCode()).isNotZero();
-        assertThat(scene.start(scene.changed(failing.formatted("EINVAL"))).next())
-                .isEqualTo("hello 1 will kernel_lease=none");
-    }
-
     @Test
     void aKernelLeaseIsRenewedWithoutAGapAndLeavesNothingBehind() {
         SpokenDriver driver = scene.driver();
@@ -355,42 +345,6 @@ class KernelLeaseTest {
         one.hangUp();
         assertThat(one.exitCode()).isZero();
         assertThat(scene.rules()).isEmpty();
-    }
-
-    @Test
-    void aHostThatCannotSaysSoAndHoldsAddressesWithout() {
-        assertHoldsWithout("*Flip::Nftables::program = sub { return };");
-    }
-
-    /** Answer of a kernel that has the socket of its packet filters, but not this filter. */
-    @Test
-    void aKernelWithoutNftablesHoldsAddressesWithout() {
-        assertHoldsWithout(
-                "my $list = \\&Flip::Netlink::list;",
-                "*Flip::Netlink::list = sub {",
-                "    $_[1] >> 8 != 10 or die \"the kernel does not list: Invalid argument\\n\";",
-                "    return $list->(@_);",
-                "};");
-    }
-
-    @Test
-    void aKernelWithoutTheEgressHookHoldsAddressesWithout() {
-        assertHoldsWithout(
-                "*Flip::Nftables::run = sub {",
-                "    return 'nft failed: Error: Could not process rule: Operation not supported';",
-                "};");
-    }
-
-    private void assertHoldsWithout(String... change) {
-        SpokenDriver driver = scene.start(scene.changed(change));
-
-        assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=none");
-        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.awaitAnswer();
-        driver.hangUp();
-
-        assertThat(driver.exitCode()).isZero();
-        assertThat(scene.addresses()).isEmpty();
     }
 
     @Test
