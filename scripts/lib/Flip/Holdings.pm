@@ -8,9 +8,9 @@ use Flip::Announcements;
 use Flip::Clock;
 use Flip::Connections;
 use Flip::KernelLease;
-use Flip::Nat;
 use Flip::Leaving;
 use Flip::Lines;
+use Flip::Nat;
 use Flip::Nftables;
 use Flip::Place;
 
