@@ -2,6 +2,7 @@
 package Flip::Connections;
 use strict;
 use warnings;
+use Errno ();
 use POSIX ();
 use Flip::Netlink;
 use Flip::Clock;
@@ -55,10 +56,12 @@ sub end_the_rest {
         my @requests;
         while (my @some = splice @places, 0, MOST_CONDITIONS) {
             for my $family (AF_INET, AF_INET6) {
-                $self->of($family, sub { push @requests, resets($family, @_); 1 }, @some);
+                $self->of($family, sub { push @requests, resets($family, @_); 1 }, @some) or die "no list\n";
             }
         }
-        $self->{reset}->ask(splice @requests, 0, MOST_AT_ONCE) while @requests;
+        my $kept = 0; # One that has ended meanwhile is no error.
+        $kept += grep { $_ && $_ != Errno::ENOENT } $self->{reset}->ask(splice @requests, 0, MOST_AT_ONCE) while @requests;
+        die "the kernel keeps a connection\n" if $kept;
     });
     warn "ip_driver: connections of a released address were not ended: they may go on sending\n" if !defined $child || ($ended && $?);
 }

@@ -136,6 +136,25 @@ class DriverPartsTest {
     }
 
     @Test
+    void connectionsThatOutlastAReleaseAreReported() throws IOException {
+        assertThat(
+                        said(
+                                "use Flip::Connections; use Flip::Place;",
+                                "no warnings; my ($listed, $error, $warned);",
+                                "$SIG{__WARN__} = sub { $warned = 'warned' };",
+                                "*Flip::Netlink::new = sub { bless {}, 'Flip::Netlink' };",
+                                "*Flip::Netlink::ask = sub { $error };",
+                                "*Flip::Connections::of = sub { $_[2]->('x'); $listed };",
+                                "*Flip::Connections::in_child = sub { $? = eval { $_[0]->(); 1 } ? 0 : 256; (1, 1) };",
+                                "for ([1, 0], [1, Errno::ENOENT()], [1, Errno::EPERM()], [0, 0]) {",
+                                "    ($listed, $error, $warned) = (@$_, 'silent');",
+                                "    Flip::Connections::end_the_rest(Flip::Place->found(4, 'abcd', 32, 2));",
+                                "    print \"$warned\\n\";",
+                                "}"))
+                .containsExactly("silent", "silent", "warned", "warned");
+    }
+
+    @Test
     void aTableInWhichNothingCameToBeGuardedIsDeleted() throws IOException {
         assertThat(
                         said(
