@@ -100,7 +100,8 @@ final class AgentAdminSource implements AdminSource {
                                         (System.nanoTime() - startedAt) / 1_000_000),
                                 counts,
                                 known,
-                                SafetyLayers.of(catalog, status.self(), known),
+                                SafetyLayers.of(
+                                        catalog, status.self(), known, status.outdatedSystems()),
                                 diskTrouble,
                                 troubles,
                                 all,

@@ -11,6 +11,7 @@ import flip.systems.catalog.Tool;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -23,19 +24,27 @@ final class SafetyLayers {
 
     private SafetyLayers() {}
 
-    /** Protection of each system that this server carries, as its driver describes it. */
+    /**
+     * Protection of each system that this server carries, as its driver describes it.
+     *
+     * @param outdated systems with data that are still held here with former settings
+     */
     static Map<String, LayersReport> of(
-            Catalog catalog, ServerId self, Map<String, DriverReport> drivers) {
+            Catalog catalog,
+            ServerId self,
+            Map<String, DriverReport> drivers,
+            Set<String> outdated) {
         Map<String, LayersReport> layers = new TreeMap<>();
         for (SystemSpec spec : catalog.systems().values()) {
             if (spec.servers().contains(self)) {
-                layers.put(spec.name(), of(spec, drivers));
+                layers.put(spec.name(), of(spec, drivers, outdated.contains(spec.name())));
             }
         }
         return layers;
     }
 
-    private static LayersReport of(SystemSpec spec, Map<String, DriverReport> drivers) {
+    private static LayersReport of(
+            SystemSpec spec, Map<String, DriverReport> drivers, boolean outdated) {
         if (!(spec.tool() instanceof Tool.Driver driver)) {
             return new LayersReport("", false, "");
         }
@@ -48,6 +57,11 @@ final class SafetyLayers {
                         .filter(word -> word.startsWith(KERNEL_LEASE + "="))
                         .map(word -> word.substring(KERNEL_LEASE.length() + 1))
                         .findFirst()
+                        .map(
+                                word ->
+                                        outdated && !word.equals(LayersReport.NONE)
+                                                ? LayersReport.UNKNOWN
+                                                : word)
                         .orElse("");
         return new LayersReport(
                 driver.named(),

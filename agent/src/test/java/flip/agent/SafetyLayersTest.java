@@ -8,6 +8,7 @@ import flip.agent.config.AgreedCatalogReader;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Which of the configured protection is in force. */
@@ -30,7 +31,9 @@ class SafetyLayersTest {
 
     @Test
     void eachSystemCarriedHereHasWhatItsDriverReports() {
-        assertThat(SafetyLayers.of(CATALOG, SELF, saying("will kernel_lease=nftables more")))
+        assertThat(
+                        SafetyLayers.of(
+                                CATALOG, SELF, saying("will kernel_lease=nftables more"), Set.of()))
                 .isEqualTo(
                         Map.of(
                                 "s", new LayersReport("", false, ""),
@@ -40,13 +43,24 @@ class SafetyLayersTest {
 
     @Test
     void aMissingKernelLeaseIsReportedAsNone() {
-        assertThat(SafetyLayers.of(CATALOG, SELF, saying("kernel_lease=none")).get("k"))
+        assertThat(
+                        SafetyLayers.of(CATALOG, SELF, saying("kernel_lease=none"), Set.of("k"))
+                                .get("k"))
                 .isEqualTo(new LayersReport("ip_driver", false, LayersReport.NONE));
     }
 
     @Test
+    void theKernelLeaseOfDataWithFormerSettingsIsUnknown() {
+        assertThat(
+                        SafetyLayers.of(
+                                CATALOG, SELF, saying("kernel_lease=nftables"), Set.of("d", "k")))
+                .containsEntry("k", new LayersReport("ip_driver", false, LayersReport.UNKNOWN))
+                .containsEntry("d", new LayersReport("ip_driver", false, ""));
+    }
+
+    @Test
     void nothingIsInForceBeforeTheDriverSaysHello() {
-        assertThat(SafetyLayers.of(CATALOG, SELF, Map.of()).get("k"))
+        assertThat(SafetyLayers.of(CATALOG, SELF, Map.of(), Set.of()).get("k"))
                 .isEqualTo(new LayersReport("ip_driver", false, ""));
     }
 

@@ -69,6 +69,14 @@ public record NodeStatus(
                 .collect(ImmutableList.toImmutableList());
     }
 
+    /** Systems with a datum that is held here with another tool or config than the one in force. */
+    public ImmutableSet<String> outdatedSystems() {
+        return systems.entrySet().stream()
+                .filter(it -> it.getValue().isOutdated())
+                .map(Map.Entry::getKey)
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
     /** Phase of a node. */
     public enum Phase {
         /** Start sweep: releases what an earlier incarnation may have left. */
@@ -124,7 +132,13 @@ public record NodeStatus(
     public record SystemStatus(
             SystemSpec.Kind kind,
             SystemSpec.NoQuorumPolicy policy,
-            ImmutableSortedMap<String, GroupStatus> groups) {}
+            ImmutableSortedMap<String, GroupStatus> groups) {
+        private boolean isOutdated() {
+            return groups.values().stream()
+                    .flatMap(group -> group.data().values().stream())
+                    .anyMatch(DatumStatus::outdated);
+        }
+    }
 
     /**
      * State of one group: the plan, and what this server holds of it.

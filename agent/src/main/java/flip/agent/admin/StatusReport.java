@@ -179,11 +179,15 @@ public record StatusReport(
      *     until `flip release` runs
      * @param lastWill whether the driver can send a last will
      * @param kernelLease what makes the kernel stop the service when the lease ends: {@code
-     *     nftables}. {@code none} if it is configured but missing; empty if it is not configured
+     *     nftables}. {@code none} if it is configured but missing; empty if it is not configured.
+     *     {@code unknown} while data are held with former settings
      */
     public record LayersReport(String driver, boolean lastWill, String kernelLease) {
         /** The kernel lease is configured, but the driver has none. */
         public static final String NONE = "none";
+
+        /** The kernel lease is configured, but data may have been acquired without it. */
+        public static final String UNKNOWN = "unknown";
     }
 
     /**

@@ -71,6 +71,14 @@ public record AgentStatus(JsonObject json) {
                 .getAsString();
     }
 
+    /** What gives a system its kernel lease on this server: nftables, none, unknown, or empty. */
+    public String kernelLease(String system) {
+        return json.getAsJsonObject("layers")
+                .getAsJsonObject(system)
+                .get("kernel_lease")
+                .getAsString();
+    }
+
     /** Sentences that say why the server does not call the cluster healthy. */
     public List<String> problems() {
         return sentences("problems");

@@ -4,7 +4,6 @@ import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,25 +88,23 @@ class EverydayTest {
         assertThat(scene.refused("flip2", "pause")).contains("no quorum: 1 of 3 voters reached");
     }
 
-    /** A new kernel lease, say, does not protect the address yet. */
+    /** A new kernel lease does not protect the address yet. */
     @Test
     void settingsThatChangeInAPauseAreShownAsPending() throws IOException {
-        JsonObject changed = file.copy().json();
-        JsonObject config =
-                changed.getAsJsonObject("cluster")
-                        .getAsJsonObject("system")
-                        .getAsJsonObject("ip")
-                        .getAsJsonObject("config");
-        config.addProperty("note", "new");
+        ClusterFile changed = file.copy().driver("ip_driver");
+        changed.system("ip").addProperty("kernel_lease", true);
         Path next =
-                Files.writeString(scene.agents().folder().resolve("next.json"), changed.toString());
+                Files.writeString(
+                        scene.agents().folder().resolve("next.json"), changed.json().toString());
         flip("pause");
 
         String answer = flip("apply " + next + " --yes");
 
         assertThat(answer).contains("keep their former settings until `flip resume`");
         scene.awaitProblem("flip1", FIRST + " is still held here with its former settings");
+        scene.awaitStatus("flip1", status -> status.kernelLease("ip").equals("unknown"));
         flip("resume");
+        scene.awaitStatus("flip1", status -> status.kernelLease("ip").equals("nftables"));
         scene.awaitStatus("flip1", status -> status.problems().isEmpty());
     }
 
