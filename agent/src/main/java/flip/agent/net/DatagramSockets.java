@@ -102,8 +102,8 @@ final class DatagramSockets {
         this.payloadIntake = payloadIntake;
         this.counts = counts;
         try {
-            // The port is shared only after the bind, so a second agent still finds it in use. The
-            // kernel shares it with no other user (docs/attacks.md, U4 and U18).
+            // The port is shared only after the bind, so a second agent still finds it in use.
+            // Other users may still get at a high port (docs/attacks.md, U18).
             shared =
                     open(
                             socket ->

@@ -49,7 +49,7 @@ final class MembersCheck {
                     Finding.warn(
                             "port",
                             "any user of this host can take the agent's packets, because it listens on a link-local address",
-                            "set `bind` to \"::\", or choose a `port` below " + FIRST_USER_PORT));
+                            "choose a `port` below " + FIRST_USER_PORT));
         }
         for (Server server : settings.catalog().configuration().roster().servers()) {
             if (!server.id().equals(settings.self())) {
