@@ -84,6 +84,7 @@ sub text {
         # Before and after NAT, so that an address which only leads to a container is guarded, too.
         . table("inet $table", '',
             [incoming => 'type filter hook prerouting priority -300;', to4 => 'ip daddr', to6 => 'ip6 daddr'],
+            [own => 'type filter hook output priority -300;', own_to4 => 'ip daddr', own_to6 => 'ip6 daddr'],
             [outgoing => 'type filter hook postrouting priority 300;', from4 => 'ip saddr', from6 => 'ip6 saddr'])
         . table("arp $table", '', [outgoing => 'type filter hook output priority -300;', says4 => 'arp saddr ip']);
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Linux answers for an address on every interface. A kernel lease ends on all of them. */
@@ -24,7 +25,7 @@ class OtherInterfaceTest {
     /** Nothing listens there, so the answer is a reset. */
     private static final String CONNECT =
             """
-            IO::Socket::IP->new(PeerHost => shift, PeerPort => 9, Timeout => 0.4);
+            IO::Socket::IP->new(PeerHost => shift, PeerPort => 9, LocalHost => shift || undef, Timeout => 0.4);
             print $!{ECONNREFUSED} ? 'answered' : 'silent';
             """;
 
@@ -57,6 +58,28 @@ class OtherInterfaceTest {
         assertThat(isAnswered(client, address)).as("the client").isFalse();
         assertThat(isAnswered(host, address)).as("the host").isFalse();
         await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, "10.8.0.1"));
+    }
+
+    /** Docker has such rules. They change the destination before the packet comes in again. */
+    @ParameterizedTest
+    @CsvSource({ADDRESS + ", ip, 10.8.0.1, 10.8.0.2", SIX + ", ip6, fd00:8::1, fd00:8::2"})
+    void theHostItselfIsNotServedThroughNatAfterTheLease(
+            String address, String version, String own, String container) {
+        host.run(
+                "nft",
+                """
+                add table %s nat {
+                    chain out { type nat hook output priority -100; fib daddr type local tcp dport 9 dnat to %s; }
+                }
+                """
+                        .formatted(version, container));
+        SpokenDriver driver = holding(address);
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(host, address, own));
+
+        killAndOutlive(driver);
+
+        assertThat(isAnswered(host, address, own)).isFalse();
+        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(host, own, own));
     }
 
     /** A second card on the clients' network would draw them away from the new owner. */
@@ -113,6 +136,11 @@ class OtherInterfaceTest {
     }
 
     private static boolean isAnswered(Netns asker, String address) {
-        return asker.run("perl", "-MIO::Socket::IP", "-e", CONNECT, address).contains("answered");
+        return isAnswered(asker, address, "");
+    }
+
+    private static boolean isAnswered(Netns asker, String address, String source) {
+        return asker.run("perl", "-MIO::Socket::IP", "-e", CONNECT, address, source)
+                .contains("answered");
     }
 }
