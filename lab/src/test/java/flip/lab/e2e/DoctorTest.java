@@ -107,6 +107,29 @@ class DoctorTest {
                 .anyMatch(line -> line.matches("fail +kernel lease .*"));
     }
 
+    /** Each host uses the first address that it finds, and the order may differ between hosts. */
+    @Test
+    void aServerWhoseNameHasSeveralAddressesIsNamed() {
+        ClusterFile file = scene.documented(Timings.SHORT);
+        file.server("flip").addProperty("ip", "one.example.org");
+        file.server("flip2").addProperty("ip", "two.example.org");
+        String names =
+                """
+                %s one.example.org
+                %s two.example.org
+                %s two.example.org
+                """
+                        .formatted(
+                                scene.host("flip").ip(), scene.host("flip2").ip(), Hosts.NET + 200);
+        String hosts = scene.script("hosts", names, "rw-r--r--");
+
+        assertThat(doctor("flip1", "mount --bind " + hosts + " /etc/hosts", 0))
+                .filteredOn(line -> line.matches("warn +source .*"))
+                .singleElement()
+                .asString()
+                .contains("two.example.org has several addresses");
+    }
+
     /** Output of the doctor on that host, after a shell has prepared something for it alone. */
     private List<String> doctor(String host, String shell, int exitCode) {
         Daemon doctor = scene.agents().look(host, shell, "doctor");

@@ -74,7 +74,16 @@ final class MembersCheck {
                             .findFirst()
                             .orElse(own.get(0));
             socket.bind(new InetSocketAddress(ListenAddress.source(listening, first), 0));
-            socket.connect(HostNames.SYSTEM.lookUp(other.host()).get(0), other.port());
+            List<InetAddress> others = HostNames.SYSTEM.lookUp(other.host());
+            if (others.stream().distinct().count() > 1) {
+                return Optional.of(
+                        Finding.warn(
+                                "source",
+                                "%s has several addresses. Its packets may come from an unexpected one, and a flood may crowd them out"
+                                        .formatted(other.host()),
+                                "write an address as the `ip` of server " + other.id()));
+            }
+            socket.connect(others.get(0), other.port());
             InetAddress source = socket.getLocalAddress();
             // On the host itself, its name may mean loopback. Then only `bind` tells its address.
             boolean onlyBindTells = first.isLoopbackAddress() && !source.isLoopbackAddress();
