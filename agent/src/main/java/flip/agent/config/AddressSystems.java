@@ -22,6 +22,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -300,7 +301,26 @@ final class AddressSystems {
                 return;
             }
         }
+        if (address instanceof Inet4Address && address.isLinkLocalAddress()) {
+            warnOfOtherLink(datum, uses.get(address), use);
+        }
         uses.put(address, use);
+    }
+
+    /** The kernel ties only IPv6 addresses to their link. */
+    private void warnOfOtherLink(Json.Text datum, Collection<Use> others, Use use) {
+        others.stream()
+                .filter(other -> !other.by.equals(use.by))
+                .findFirst()
+                .ifPresent(
+                        other ->
+                                problems.warning(
+                                        datum.position(),
+                                        ProblemText.quoted(datum.value())
+                                                + " is "
+                                                + other.by
+                                                + ": two servers may answer for it on one network",
+                                        "Linux answers for an IPv4 address on every interface. Write another address, or set arp_ignore to 1 on each server."));
     }
 
     /**

@@ -45,6 +45,14 @@ class ReportTest {
         assertThat(readResult.problems()).anyMatch(Problem::isError);
     }
 
+    @Test
+    void onlyTheIpv4AddressOnTwoLinksGetsAWarning() {
+        ReadResult readResult = Fixtures.read(Fixtures.resource("config/two-links.json"), false);
+
+        assertThat(readResult.problems()).singleElement().matches(it -> !it.isError());
+        assertThat(readResult.report()).contains("\"169.254.7.50\" of system left", "arp_ignore");
+    }
+
     @ParameterizedTest
     @MethodSource("good")
     void aGoodFileIsAcceptedInStrictModeToo(Path file) {
