@@ -88,7 +88,8 @@ public final class DefaultPaths {
         return new ScriptsDirs(
                 Stream.of(
                                 folder.resolve("scripts"),
-                                folder.resolveSibling("scripts"),
+                                // Not resolveSibling: for the root folder, that is a relative path.
+                                folder.resolve("../scripts").normalize(),
                                 Path.of("/etc/flip/scripts"),
                                 shippedScripts())
                         // Beside /etc/flip. Its scripts are the host's, and not meant for flip.

@@ -218,6 +218,12 @@ class ConfigurationFileTest {
     }
 
     @Test
+    void aFileInTheRootFolderOffersNothingOfTheWorkingDirectory() {
+        assertThat(DefaultPaths.scriptsDirs(Path.of("/flip.json")).folders())
+                .startsWith(Path.of("/scripts"), Path.of("/etc/flip/scripts"));
+    }
+
+    @Test
     void scriptsInDefaultFoldersMustBelongToRootOrTheOwnerOfTheFile() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
         Path file = Files.writeString(folder.resolve("flip.json"), Fixtures.documented());
