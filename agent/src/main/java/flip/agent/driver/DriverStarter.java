@@ -3,6 +3,7 @@ package flip.agent.driver;
 import flip.agent.config.FileAccess;
 import flip.agent.disk.DataDirRefused;
 import flip.agent.disk.SideFile;
+import flip.agent.host.TemporaryFolder;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;
 import flip.agent.script.StartFailure;
@@ -107,7 +108,7 @@ final class DriverStarter {
         } catch (IOException e) {
             log.warn("driver {} cannot have its lock in {}: {}", name, dataDir, e.toString());
         }
-        Path other = Files.createTempFile("flip-", ".lock");
+        Path other = Files.createTempFile(TemporaryFolder.path(), "flip-", ".lock");
         log.warn("driver {} has its lock in {} until this process ends", name, other);
         elsewhere = Optional.of(other);
         return other;

@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.host.TemporaryFolder;
 import flip.systems.RunOutcome;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -73,7 +74,7 @@ public final class ScriptRunner implements AutoCloseable {
     public ScriptRunner(ScriptFolders folders) {
         this(
                 folders,
-                Path.of(System.getProperty("java.io.tmpdir")),
+                TemporaryFolder.path(),
                 USUAL_GRACE,
                 new ProcessThreads("flip-scripts"),
                 new HostProcesses());

@@ -5,10 +5,12 @@ import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
 import static flip.lab.e2e.Scene.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,16 @@ class ScriptTroubleTest {
         assertSomebodySays(Says.scriptTrouble(SYSTEM, DATUM, "\\b7\\b"));
         assertSomebodySays(Pattern.compile("the disk is on fire"));
         assertAddressesAreServed();
+    }
+
+    /** In /tmp, a user could put a link in its place. */
+    @Test
+    void thePipeOfAScriptIsInAFolderOfRoot() {
+        assumeTrue(Files.isWritable(Path.of("/run")), "only root writes there");
+
+        startWith("readlink /proc/$$/fd/1\nexit 7\n");
+
+        assertSomebodySays(Pattern.compile(" /run/flip-scripts-"));
     }
 
     /** The arbiter once said that all is healthy. */
