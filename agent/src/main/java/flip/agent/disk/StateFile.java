@@ -42,6 +42,9 @@ public final class StateFile implements AutoCloseable {
     private final Path file;
     private final Path temporary;
 
+    /** The last note of programs, to write it again if somebody deletes it. */
+    private Optional<Set<String>> programs = Optional.empty();
+
     private StateFile(DataDir dataDir, FileOps ops) {
         this.dataDir = dataDir;
         this.ops = ops;
@@ -150,6 +153,10 @@ public final class StateFile implements AutoCloseable {
      * payload or the one before.
      */
     public void store(byte[] payload) throws DataDirRefused {
+        // A state without the note counts as that of an old version, and all its paths are offered.
+        if (programs.isPresent() && Files.notExists(dataDir.file(PROGRAMS_NAME))) {
+            storePrograms(programs.get());
+        }
         store(file, payload);
     }
 
@@ -166,6 +173,7 @@ public final class StateFile implements AutoCloseable {
 
     /** Notes, beside the state, the absolute paths of the programs that this host offers. */
     public void storePrograms(Set<String> paths) throws DataDirRefused {
+        programs = Optional.of(ImmutableSet.copyOf(paths));
         Path note = dataDir.file(PROGRAMS_NAME);
         if (FileAccess.of(note).filter(FileAccess::isOpen).isPresent()
                 || !peekPrograms(dataDir.folder()).equals(Optional.of(paths))) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,17 @@ class StateFileTest {
         stateFile.close();
         stateFile = StateFile.open(folder);
 
+        assertThat(payload(stateFile.load())).isEqualTo(PAYLOAD);
+    }
+
+    @Test
+    void aFolderThatWasEmptiedGetsNoStateWithoutTheNoteOfPrograms() throws IOException {
+        stateFile.storePrograms(Set.of("/opt/up"));
+        Files.delete(folder.resolve("programs"));
+
+        stateFile.store(PAYLOAD);
+
+        assertThat(StateFile.peekPrograms(folder)).contains(Set.of("/opt/up"));
         assertThat(payload(stateFile.load())).isEqualTo(PAYLOAD);
     }
 
