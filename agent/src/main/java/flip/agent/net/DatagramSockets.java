@@ -17,10 +17,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,10 +52,10 @@ final class DatagramSockets {
     static final int MOST_BEFORE_TIMERS = 4 * MOST_IN_A_ROW;
 
     /**
-     * Most datagrams with an unknown salt that are opened in such a row, on the socket of a server.
-     * Each needs a new key, and so costs three times as much. A server that starts needs only one.
+     * Most costly forgeries that are opened in {@link #MOST_IN_A_ROW} reads, on the sockets of all
+     * servers together. The count also starts anew whenever the event loop has caught up.
      */
-    private static final int MOST_NEW_SALTS = 4;
+    static final int MOST_COSTLY_FORGERIES = 4;
 
     /** Kernel's receive buffer. It has room for some hundred datagrams, and drops more. */
     private static final int INBOX_BYTES = 256 * 1024;
@@ -89,6 +91,11 @@ final class DatagramSockets {
 
     /** Reads since the event loop last ran its timers and tasks. */
     private int beforeTimers;
+
+    private int costlyForgeries;
+
+    /** Sockets of servers on which a forged datagram has arrived. Only these skip any. */
+    private final Set<DatagramChannel> abused = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** Opens the shared socket. Any thread may call this. */
     DatagramSockets(
@@ -279,13 +286,14 @@ final class DatagramSockets {
      */
     private void read(DatagramChannel socket, SelectionKey key) {
         boolean isShared = socket == shared || socket == ofSource;
-        int newSalts = 0;
         if (beforeTimers == 0) {
             loop.execute(() -> beforeTimers = 0);
         }
         int most = beforeTimers < MOST_BEFORE_TIMERS ? MOST_IN_A_ROW : 1;
         for (int reads = 0; reads < most; reads++) {
-            beforeTimers++;
+            if (beforeTimers++ % MOST_IN_A_ROW == 0) {
+                costlyForgeries = 0;
+            }
             try {
                 if (!(socket.receive(buffer.clear()) instanceof InetSocketAddress from)) {
                     // The kernel wakes the loop for a datagram with a wrong checksum, and then
@@ -298,13 +306,11 @@ final class DatagramSockets {
                 }
                 byte[] datagram = new byte[buffer.flip().remaining()];
                 buffer.get(datagram);
-                if (!isShared
-                        && !payloadIntake.hasKnownSalt(datagram)
-                        && ++newSalts > MOST_NEW_SALTS) {
-                    counts.count(NetworkEvent.NEW_SALTS, from);
-                    continue;
+                if (isShared) {
+                    payloadIntake.received(from, datagram);
+                } else {
+                    openUnlessBehind(socket, from, datagram);
                 }
-                payloadIntake.received(from, datagram);
                 if (!key.isValid()) {
                     return; // The answer found that an address has changed, and closed this socket.
                 }
@@ -318,6 +324,17 @@ final class DatagramSockets {
                     counts.count(NetworkEvent.RECEIVE_FAILED, at);
                 }
             }
+        }
+    }
+
+    /** Skips costly datagrams while forged ones queue up. So pings and acks are still read. */
+    private void openUnlessBehind(DatagramChannel socket, InetSocketAddress from, byte[] datagram) {
+        boolean costly = payloadIntake.isCostly(datagram);
+        if (costly && costlyForgeries >= MOST_COSTLY_FORGERIES && abused.contains(socket)) {
+            counts.count(NetworkEvent.SKIPPED, from);
+        } else if (!payloadIntake.received(from, datagram) && costly) {
+            costlyForgeries++;
+            abused.add(socket);
         }
     }
 

@@ -34,7 +34,7 @@ public enum NetworkEvent {
 
     FLOOD("burst", "from", "not read to the end: too many packets that are from no server"),
     DAMAGED_FLOOD("burst", "at", "not read to the end: too many damaged packets"),
-    NEW_SALTS("packet", "from", "not opened: too many in a row that were not that server's"),
+    SKIPPED("packet", "from", "not opened: too many in a row that were not that server's"),
     SEND_FAILED(
             "packet", "to", "not sent (is there a route, and does the firewall let packets out?)"),
     SEND_WITHOUT_ADDRESS(

@@ -6,6 +6,9 @@ import java.net.InetSocketAddress;
 
 /** Border of the agent: opens packets from the network, and passes on the valid ones. */
 final class PayloadIntake {
+    /** Room for a sealed ping or ack, whatever the id of its sender. Leases need nothing else. */
+    static final int LONGEST_CHEAP_BYTES = 320;
+
     private final Opener opener;
     private final PayloadReceiver payloadReceiver;
     private final NetworkEventLog counts;
@@ -16,13 +19,19 @@ final class PayloadIntake {
         this.counts = counts;
     }
 
-    boolean hasKnownSalt(byte[] sealed) {
-        return opener.hasKnownSalt(sealed);
+    /** Tells whether a datagram costs more than a ping: it is long, or it needs a new key. */
+    boolean isCostly(byte[] sealed) {
+        return sealed.length > LONGEST_CHEAP_BYTES || !opener.hasKnownSalt(sealed);
     }
 
-    /** Takes a datagram. Frames go to the {@link FrameOpener} first. */
-    void received(InetSocketAddress from, byte[] sealed) {
-        opened(from, Way.DATAGRAM, opener.open(sealed, Sealer.DATAGRAM_LIMIT_BYTES));
+    /**
+     * Takes a datagram, and tells whether its seal was valid. Frames go to the {@link FrameOpener}
+     * first.
+     */
+    boolean received(InetSocketAddress from, byte[] sealed) {
+        OpenResult openResult = opener.open(sealed, Sealer.DATAGRAM_LIMIT_BYTES);
+        opened(from, Way.DATAGRAM, openResult);
+        return openResult instanceof OpenResult.Payload;
     }
 
     void opened(InetSocketAddress from, Way way, OpenResult openResult) {

@@ -87,8 +87,8 @@ class SealedEndpointTest {
 
             two.awaitReceived(2);
         }
-        assertThat(two.count(NetworkEvent.REFUSED_NOT_AUTHENTIC)).isEqualTo(3);
-        assertThat(two.count(NetworkEvent.NEW_SALTS)).isEqualTo(15);
+        assertThat(two.count(NetworkEvent.REFUSED_NOT_AUTHENTIC)).isEqualTo(4);
+        assertThat(two.count(NetworkEvent.SKIPPED)).isEqualTo(14);
     }
 
     private static byte[] salt(byte[] sealed) {
