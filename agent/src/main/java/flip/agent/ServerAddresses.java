@@ -206,6 +206,7 @@ final class ServerAddresses implements AutoCloseable {
                             .collect(Collectors.toSet()));
         }
         of(to).ifPresent(at -> endpoint.send(at, payload, roster.find(to).isPresent()));
+        unlistedAddresses.sentTo(to);
     }
 
     private Optional<InetSocketAddress> reached(Server server) {

@@ -8,8 +8,9 @@ import flip.membership.protocol.ServerId;
 import java.net.InetSocketAddress;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Last address of each server that the roster in force does not have: where an older roster had it,
@@ -24,7 +25,8 @@ import java.util.Optional;
  * is like that, too.
  *
  * <p>An attacker can still divert the answers to a server until that server sends its next message.
- * That takes a message that was held back, or one that was recorded before the removal.
+ * That takes a message that was held back, or one that was recorded before the removal. So an
+ * address that only a message tells gets few answers to each message, as in QUIC (RFC 9000 §8).
  *
  * <p>Only on the event loop.
  */
@@ -36,12 +38,29 @@ final class UnlistedAddresses {
      */
     static final int MOST = 64;
 
+    /** Most messages to an address that no roster had, until the next message of its server. */
+    static final int MOST_ANSWERS = 8;
+
     /** In the order in which the servers were heard. */
-    private final LinkedHashMap<ServerId, KnownAddress> known = new LinkedHashMap<>();
+    private final LinkedHashMap<ServerId, Entry> known = new LinkedHashMap<>();
 
     // Range of sequence numbers that this process has sent.
     private long first = Long.MAX_VALUE;
     private long last = Long.MIN_VALUE;
+
+    /** What is known of one server. */
+    private static final class Entry {
+        /** Address in the last roster that had the server; empty if this process saw none. */
+        private final Set<InetSocketAddress> listed;
+
+        private KnownAddress address;
+        private int answers;
+
+        Entry(KnownAddress address, Set<InetSocketAddress> listed) {
+            this.address = address;
+            this.listed = listed;
+        }
+    }
 
     /**
      * Address of one server, and how it is known.
@@ -74,14 +93,19 @@ final class UnlistedAddresses {
         Header header = message.header();
         boolean proven = header.echo() >= first && header.echo() <= last;
         KnownAddress now = new KnownAddress(from, proven, header.echo(), header.sequenceNumber());
-        KnownAddress before = known.remove(header.sender());
-        put(header.sender(), before == null || before.isReplacedBy(now) ? now : before);
+        Entry entry =
+                Objects.requireNonNullElse(known.remove(header.sender()), new Entry(now, Set.of()));
+        if (entry.address.isReplacedBy(now)) {
+            entry.address = now;
+        }
+        entry.answers = 0;
+        put(header.sender(), entry);
     }
 
     /** Keeps the address of a server that the roster in force no longer has. */
     void removed(ServerId server, InetSocketAddress at) {
         known.remove(server);
-        put(server, new KnownAddress(at, true, 0, 0));
+        put(server, new Entry(new KnownAddress(at, true, 0, 0), Set.of(at)));
     }
 
     /** Drops the servers of the roster that is in force now, which tells their addresses itself. */
@@ -89,14 +113,28 @@ final class UnlistedAddresses {
         roster.servers().stream().map(Server::id).forEach(known::remove);
     }
 
+    /** Address of a server; empty if none is known, or if that has had its answers. */
     Optional<InetSocketAddress> of(ServerId server) {
-        return Optional.ofNullable(known.get(server)).map(KnownAddress::at);
+        return Optional.ofNullable(known.get(server))
+                .filter(
+                        entry ->
+                                entry.answers < MOST_ANSWERS
+                                        || entry.listed.contains(entry.address.at()))
+                .map(entry -> entry.address.at());
     }
 
-    private void put(ServerId server, KnownAddress address) {
-        known.put(server, address);
+    /** Counts a message to a server. */
+    void sentTo(ServerId server) {
+        Entry entry = known.get(server);
+        if (entry != null && entry.answers < MOST_ANSWERS) {
+            entry.answers++;
+        }
+    }
+
+    private void put(ServerId server, Entry entry) {
+        known.put(server, entry);
         if (known.size() > MOST) {
-            Iterator<Map.Entry<ServerId, KnownAddress>> eldest = known.entrySet().iterator();
+            Iterator<ServerId> eldest = known.keySet().iterator();
             eldest.next();
             eldest.remove();
         }

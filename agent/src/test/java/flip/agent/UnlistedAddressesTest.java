@@ -13,6 +13,8 @@ import flip.membership.protocol.ServerId;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Addresses of servers that the roster in force does not have. */
 class UnlistedAddressesTest {
@@ -138,6 +140,41 @@ class UnlistedAddressesTest {
         unlistedAddresses.received(THERE, ping(6, SAID));
 
         assertThat(unlistedAddresses.of(X)).contains(THERE);
+    }
+
+    /** The message may be a recorded one, or a fresh one that a stranger has held back. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, SAID})
+    void anAddressFromAMessageGetsFewAnswersUntilTheNextMessage(long echo) {
+        say(SAID);
+        unlistedAddresses.received(THERE, ping(5, echo));
+        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MOST_ANSWERS);
+
+        unlistedAddresses.received(THERE, ping(6, echo));
+
+        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MOST_ANSWERS);
+    }
+
+    @Test
+    void onlyTheAddressFromTheRosterGetsMessagesWithoutEnd() {
+        say(SAID);
+        unlistedAddresses.removed(X, HERE);
+        unlistedAddresses.received(HERE, ping(5, SAID));
+        assertThat(delivered(100)).isEqualTo(100);
+
+        unlistedAddresses.received(THERE, ping(6, SAID));
+
+        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MOST_ANSWERS);
+    }
+
+    /** Sends so many messages, and counts those that had an address. */
+    private int delivered(int messages) {
+        int delivered = 0;
+        for (int number = 0; number < messages; number++) {
+            delivered += unlistedAddresses.of(X).isPresent() ? 1 : 0;
+            unlistedAddresses.sentTo(X);
+        }
+        return delivered;
     }
 
     @Test
