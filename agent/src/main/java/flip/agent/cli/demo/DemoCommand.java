@@ -4,6 +4,7 @@ import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
 import flip.agent.host.SystemPrograms;
+import flip.agent.host.TemporaryFolder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ public final class DemoCommand implements Callable<Integer> {
                     ExitCode.FAILED,
                     "the demo starts agents with bin/flip: start it with that, too");
         }
-        Path folder = Files.createTempDirectory("flip-demo-");
+        Path folder = Files.createTempDirectory(TemporaryFolder.path(), "flip-demo-");
         String terminal = stty("-g").output().strip();
         Process cleaner =
                 Leash.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
