@@ -104,7 +104,7 @@ final class RunStarter {
 
     void cancel(long run, Duration grace) {
         if (waiting.remove(run)) {
-            inbox.runEnded(run, new RunOutcome.Cancelled(Duration.ZERO));
+            inbox.runEnded(run, new RunOutcome.NotStarted("cancelled before its start"));
         } else if (!services.drivers().cancel(run, grace)) {
             services.scripts().cancel(run, grace);
         }

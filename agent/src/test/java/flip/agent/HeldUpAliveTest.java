@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.script.ScriptFolders;
+import flip.systems.Event;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An alive that was requested under a lease, on a host that is then suspended. */
+/** An alive that was requested under a lease, and whose start is then held up. */
 class HeldUpAliveTest {
     private final Path folder;
     private final Path done;
@@ -69,6 +70,29 @@ class HeldUpAliveTest {
         List<String> lines = Files.readAllLines(done);
         assertThat(lines).element(0).isEqualTo("down");
         assertThat(last(lines)).matches("alive [0-9]{1,3}");
+    }
+
+    /** A down could fail for ever, for instance because this host does not offer it. */
+    @Test
+    void anAliveThatIsCancelledWhileItsAddressIsProbedNeedsNoDown() throws Exception {
+        script("up", "echo alive >>done");
+        script("down", "echo down >>done");
+        script("ip_watch", "echo hello 1; while read -r verb _; do : >\"$verb\"; done");
+
+        one.live(
+                one.holding("192.0.2.1", "{\"interface\": \"eth9\"}"),
+                running -> {
+                    await().atMost(OneNode.BOUND_SECONDS, SECONDS)
+                            .until(() -> Files.exists(folder.resolve("ask")));
+                    Files.writeString(done, ""); // The start sweep has run down.
+
+                    running.tell(new Event.Leave());
+
+                    running.nodeExit().get(OneNode.BOUND_SECONDS, SECONDS);
+                });
+
+        assertThat(one.broken()).isEmpty();
+        assertThat(done).isEmptyFile();
     }
 
     private static String last(List<String> lines) {

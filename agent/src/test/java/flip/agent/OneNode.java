@@ -162,15 +162,21 @@ final class OneNode {
      * Settings from a new file with one datum, which is held by scripts, and never without a lease.
      */
     Settings holding() throws IOException {
+        return holding("1", "{}");
+    }
+
+    /** The same, with this datum and its config. */
+    Settings holding(String datum, String config) throws IOException {
         String text =
                 """
                 {"version": 1, "id": "a", "key": "a key of sixteen or more", "data_dir": "data",
                  "gossip_interval": 100, "mature": 0, "ping_timeout": 1000,
                  "servers": {"a": {"ip": "127.0.0.1", "port": %d, "systems": ["job"]}},
                  "cluster": {"system": {"job": {
-                     "alive": "up", "down": "down", "no_quorum_policy": "stop", "data": ["1"]}}}}
+                     "alive": "up", "down": "down", "no_quorum_policy": "stop",
+                     "data": ["%s"], "config": %s}}}}
                 """;
-        return settings(text.formatted(port));
+        return settings(text.formatted(port, datum, config));
     }
 
     private Settings settings(String text) throws IOException {
