@@ -212,10 +212,10 @@ final class DriverAdapter {
         }
         DriverLease lease = lease(spec, now);
         Moment until = lease.until();
-        // A longer lease of the quorum is passed on at once. A lease of the agent's own is renewed
-        // now and then.
+        // A lease of the quorum is passed on at once. It may be shorter than the agent's own from
+        // before a change to stop. A lease of the agent's own is renewed now and then.
         boolean due =
-                lease.own() ? !ownDue(held).isAfter(now.plus(SLACK)) : until.isAfter(held.until());
+                lease.own() ? !ownDue(held).isAfter(now.plus(SLACK)) : !until.equals(held.until());
         if (!until.isAfter(now) || !due || (lease.own() && held.isOver(now))) {
             return held;
         }

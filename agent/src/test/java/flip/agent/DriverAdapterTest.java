@@ -209,6 +209,23 @@ class DriverAdapterTest {
         assertThat(renewals(driverAdapter)).hasSize(1);
     }
 
+    /** I3: the others take over after the quorum's lease, also if this agent hangs then. */
+    @Test
+    void aChangeToStopShortensALeaseThatTheAgentGaveByItself() {
+        DriverAdapter driverAdapter = driving("freeze");
+        lease = new Moment(nanos).plus(LEASE.dividedBy(5));
+        runs(driverAdapter, Verb.ALIVE, "1");
+        assertThat(renewals(driverAdapter)).hasSize(1);
+
+        driverAdapter.use(catalog("stop"));
+        driverAdapter.renew();
+        driverAdapter.renew();
+
+        List<Long> until = renewals(driverAdapter);
+        assertThat(until).hasSize(2);
+        assertThat(until.get(1)).isLessThan(until.get(0));
+    }
+
     @Test
     void aLostDatumIsReportedToTheNode() {
         DriverAdapter driverAdapter = driving("freeze");
