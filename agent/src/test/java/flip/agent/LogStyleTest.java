@@ -62,7 +62,7 @@ class LogStyleTest {
         failed.setThrown(new IllegalStateException("a\n<3>b"));
         new LogStyle(true).publish(failed);
 
-        assertThat(log.toString(StandardCharsets.UTF_8)).contains("a\n\t<3>b\n\tat ");
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("a\n\t\\u003c3>b\n\tat ");
     }
 
     /** The journal would cut the line itself, and read a severity from the start of the rest. */
@@ -78,7 +78,9 @@ class LogStyleTest {
                 .allMatch(line -> line.getBytes(StandardCharsets.UTF_8).length < 48 * 1024)
                 .noneMatch(line -> line.startsWith("<0>"));
         assertThat(written.replace("\n<6>", "").lines())
-                .startsWith("<6>" + text, "java.lang.IllegalStateException: " + text);
+                .startsWith(
+                        "<6>" + text,
+                        "java.lang.IllegalStateException: " + text.replace("<", "\\u003c"));
     }
 
     @Test

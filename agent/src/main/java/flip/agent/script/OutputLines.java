@@ -109,18 +109,29 @@ public final class OutputLines {
         return text;
     }
 
-    /** Escapes the control characters that JSON allows in a string. The value stays the same. */
+    /**
+     * Escapes the control characters that JSON allows in a string, and each mark of a severity such
+     * as {@code <0>}. The value stays the same.
+     */
     public static String printableJson(String json) {
         StringBuilder clean = new StringBuilder(json.length());
         for (int i = 0; i < json.length(); i++) {
             char c = json.charAt(i);
-            if (c != '\n' && isControl(c)) {
+            if ((c != '\n' && isControl(c)) || (c == '<' && isSeverity(json, i))) {
                 clean.append("\\u").append(HexFormat.of().toHexDigits(c));
             } else {
                 clean.append(c);
             }
         }
         return clean.toString();
+    }
+
+    /**
+     * The journal reads this mark at the start of a line, and cuts long lines anywhere. It sends a
+     * line with 0 to all terminals.
+     */
+    private static boolean isSeverity(String text, int at) {
+        return text.substring(at, Math.min(text.length(), at + 5)).matches("(?s)<\\d+>.*");
     }
 
     /** Includes Unicode's line breaks, and its controls that reorder a line. */

@@ -13,6 +13,13 @@ class PrintableWriterTest {
         return target.toString();
     }
 
+    /** {@code flip release} writes to the journal, and begins lines with the names of systems. */
+    @Test
+    void noTextChoosesItsSeverityInTheJournal() {
+        assertThat(written("<0>a\n<000>b <1>")).isEqualTo("\\u003c0>a\n\\u003c000>b \\u003c1>");
+        assertThat(written("<name> 1<2 <")).isEqualTo("<name> 1<2 <");
+    }
+
     @Test
     void onlyFlipsOwnControlsStay() {
         TextColors colors = new TextColors(true);
