@@ -18,11 +18,11 @@ import java.util.Set;
  * that, because until then it holds data that belong to others.
  *
  * <p>Only messages with a valid seal arrive here. A recorded message that is sent again from
- * elsewhere must not divert any answer. So an address changes only for a message that echoes a
- * later sequence number of this process than all messages before it, or the same one with a higher
- * number of its own. A message from before this process started echoes nothing of it. Such a
- * message counts only while no better one is known. The first message of a server after a restart
- * is like that, too.
+ * elsewhere must not divert any answer. So only a newer message changes an address. A message is
+ * newer if it echoes a later sequence number of this process. With equal echoes, its own number
+ * decides. A message from before this process started echoes nothing of it. Such a message counts
+ * only while no better one is known. The first message of a server after a restart is like that,
+ * too.
  *
  * <p>An attacker can still divert the answers to a server until that server sends its next message.
  * That takes a message that was held back, or one that was recorded before the removal. So an
