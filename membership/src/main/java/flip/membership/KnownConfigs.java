@@ -115,11 +115,13 @@ final class KnownConfigs {
     }
 
     /**
-     * Voters of the own file that the configuration in force does not list. Either they were
-     * removed, or the file and the state on the disk are of two clusters.
+     * Voters of the own file that this cluster has never listed. The file and the state on the disk
+     * may then be of two clusters. Removed voters do not count: they may serve another cluster now.
      */
-    Set<ServerId> votersOnlyInFile() {
-        return Sets.difference(own.roster().voters(), latest.roster().ids());
+    Set<ServerId> votersOnlyInFile(View known) {
+        return Sets.difference(
+                own.roster().voters(),
+                Sets.union(latest.roster().ids(), known.serverStates().keySet()));
     }
 
     /**

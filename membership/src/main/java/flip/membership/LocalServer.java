@@ -206,7 +206,7 @@ record LocalServer(
             return reachedIn(now, clusterId, file.roster().voters()) >= file.quorum();
         }
         return reachedIn(now, clusterId, known.voters()) >= known.quorum()
-                || reachedIn(now, clusterId, knownConfigs.votersOnlyInFile())
+                || reachedIn(now, clusterId, knownConfigs.votersOnlyInFile(known))
                         >= knownConfigs.file().quorum();
     }
 
@@ -223,7 +223,7 @@ record LocalServer(
      */
     Duration foreignClusterWait() {
         ClusterConfig file = knownConfigs.file();
-        return knownConfigs.votersOnlyInFile().size() >= file.quorum()
+        return knownConfigs.votersOnlyInFile(knownView()).size() >= file.quorum()
                 ? file.timing().longestBinding().multipliedBy(2)
                 : Duration.ZERO;
     }

@@ -189,8 +189,8 @@ final class ViewBuilder {
             generation += rules.has(Rule.VOTERS_CHANGE_BY_GENERATION) ? 1 : 0;
         }
         for (Server server : configuration.roster().servers()) {
-            // A new server gets its vote in a later generation. A removed one stays until it is
-            // down or out.
+            // A new server gets its vote in a later generation. A removed one stays in the
+            // view, so that all know when it is down or out.
             serverStates.putIfAbsent(
                     server.id(),
                     new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false));

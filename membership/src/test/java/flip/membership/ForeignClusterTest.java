@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.ClusterConfig;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A server comes from a cluster with version 12 to one with version 1, and the same key. */
@@ -110,6 +111,33 @@ class ForeignClusterTest {
 
         assertThat(version("x")).isEqualTo(12);
         assertThat(cluster.noticesWith("x runs in another cluster")).hasSize(3);
+    }
+
+    /** The cluster shrinks to a, whose file stays. The others then form a cluster without a. */
+    private long reuseRemovedVoters() {
+        cluster.start("a", "b", "c", "n").runFor(LONG);
+        cluster.offers("b", Files.of(2, Conversation.quick(), "a", "b", "c"));
+        cluster.runFor(LONG).offers("b", Files.of(3, Conversation.quick(), "a", "b"));
+        cluster.runFor(LONG).offers("b", Files.of(4, Conversation.quick(), "a"));
+        cluster.runFor(LONG).crash("a", "b", "c", "n");
+        for (String server : List.of("b", "c", "n")) {
+            cluster.loseDisk(server).file(server, FIRST).start(server);
+        }
+        cluster.runFor(LONG).recover("b", "a");
+        cluster.runFor(LONG);
+        assertThat(cluster.isLeased("b")).isTrue();
+        return cluster.get("b").view().clusterId();
+    }
+
+    @Test
+    void removedVotersOfAnOldFileDrawNoServerIntoTheirCluster() {
+        long theirs = reuseRemovedVoters();
+
+        cluster.start("a").runFor(LONG);
+
+        assertThat(cluster.get("a").view().clusterId()).isNotEqualTo(theirs);
+        assertThat(version("a")).isEqualTo(4);
+        assertThat(cluster.isLeased("a")).isTrue();
     }
 
     @Test
