@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -82,13 +83,13 @@ class SecurityTest {
 
     @Test
     void noNewClusterFormsWithAWeakKey() {
-        scene.documented(Timings.SHORT).json().addProperty("key", "secret");
+        ClusterFile file = scene.documented(Timings.SHORT);
+        file.json().addProperty("key", "secret");
         long begun = System.nanoTime();
 
         scene.agents().startAll();
 
-        Daemon first = scene.agents().agent("flip");
-        awaitLine(first, "halted: no new cluster forms: .*can be guessed.*flip keygen");
+        Daemon first = firstToSay(file, "halted: no new cluster forms: .*guessed.*flip keygen");
         assertThat(exitCode(first)).isEqualTo(2);
         assertThat(scene.lab().timeline().since(begun)).isEmpty();
     }
@@ -103,9 +104,21 @@ class SecurityTest {
             scene.agents().startAfter(server, "echo '[\"secret\"]' >" + keys);
         }
 
-        awaitLine(
-                scene.agents().agent("flip"),
-                "halted: no new cluster forms: .*keys has a key that can be guessed");
+        firstToSay(file, "halted: no new cluster forms: .*keys has a key that can be guessed");
+    }
+
+    /** Any voter may be the first that should accept a view. The others then go on waiting. */
+    private Daemon firstToSay(ClusterFile file, String line) {
+        Pattern pattern = Pattern.compile(line);
+        return await().atMost(PATIENCE)
+                .until(
+                        () ->
+                                file.serverIds().stream()
+                                        .map(scene.agents()::agent)
+                                        .filter(agent -> !agent.lines(pattern).isEmpty())
+                                        .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     @Test
