@@ -3,6 +3,7 @@ package flip.agent.script;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Turns what a script prints into lines, limited in length and number. A last line says how much
@@ -12,6 +13,8 @@ public final class OutputLines {
     static final int LONGEST_LINE_BYTES = 1024;
     static final int MOST_LINES = 200;
     static final int MOST_BYTES = 64 * 1024;
+
+    private static final Pattern SEVERITY = Pattern.compile("<\\d{1,3}>");
 
     private final Consumer<String> sink;
     private final byte[] line = new byte[LONGEST_LINE_BYTES];
@@ -131,7 +134,7 @@ public final class OutputLines {
      * line with 0 to all terminals.
      */
     private static boolean isSeverity(String text, int at) {
-        return text.substring(at, Math.min(text.length(), at + 5)).matches("(?s)<\\d+>.*");
+        return SEVERITY.matcher(text).region(at, text.length()).lookingAt();
     }
 
     /** Includes Unicode's line breaks, and its controls that reorder a line. */
