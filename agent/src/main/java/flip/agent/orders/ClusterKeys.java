@@ -22,6 +22,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.placement.Draft;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,14 +196,16 @@ public final class ClusterKeys {
     synchronized boolean follow(Agreed agreed) {
         List<String> wanted = agreed.catalog().revision().keyIds();
         boolean hasThem = wanted.equals(ids(secrets));
-        if (wanted.isEmpty() || (hasThem && isStored)) {
+        if (wanted.isEmpty() || (hasThem && isStored && Files.exists(file.path()))) {
             trouble = "";
             return true;
         }
         if (!agreed.isLeased()) {
             return false; // The document may be old, and the keys a newer copy.
         }
-        if (hasThem) { // They are from the file. An older file must not bring a removed key back.
+        if (hasThem) {
+            // They are from the configuration file, or somebody has emptied data_dir. An older
+            // configuration file must not bring a removed key back.
             trouble = "";
             store(secrets);
             return trouble.isEmpty();

@@ -1,6 +1,7 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -54,6 +55,19 @@ class KeyRotationTest {
         scene.awaitAllUp();
         assertThat(scene.lab().timeline().since(begun))
                 .noneMatch(it -> Scene.ALL_UP.containsKey(it.address()));
+    }
+
+    /** Without that file, a restart would bring a retired key of flip.json back. */
+    @Test
+    void deletedKeysAreStoredAgainWithTheNextView() throws IOException {
+        scene.allUp(Timings.SHORT);
+        scene.ask("flip", "key", "add");
+        Files.delete(keys("flip1"));
+
+        scene.ask("flip", "drain", "flip2");
+
+        await().atMost(Scene.PATIENCE).until(() -> Files.exists(keys("flip1")));
+        assertThat(keys("flip1")).hasSameTextualContentAs(keys("flip"));
     }
 
     /** The id in the command that an answer names as the next one. */
