@@ -1,5 +1,6 @@
 package flip.agent;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
@@ -7,6 +8,7 @@ import flip.agent.net.FreePort;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkEvent;
 import flip.agent.net.SealedEndpoint;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -82,6 +84,22 @@ class FormerAddressTest {
         addresses.use(roster(B, "other.example"));
 
         await().until(this::isFloodLimited);
+    }
+
+    @Test
+    void aRecordedMessageOfTheRemovedServerDirectsFewAnswersElsewhere() throws Exception {
+        addresses.use(roster(new ServerId("c"), LATER));
+        Message own = UnlistedAddressesTest.message(new ServerId("a"), 1, 0, new Message.Ping());
+        addresses.sent(own);
+        InetSocketAddress victim = new InetSocketAddress(InetAddresses.forString(LATER), 7);
+        addresses.received(victim, UnlistedAddressesTest.message(B, 1, 1, new Message.Ping()));
+        assertThat(addresses.of(B)).contains(victim);
+
+        for (int number = 0; number < UnlistedAddresses.MOST_ANSWERS; number++) {
+            send();
+        }
+
+        assertThat(addresses.of(B)).isEmpty();
     }
 
     private Roster roster(ServerId id, String host) {
