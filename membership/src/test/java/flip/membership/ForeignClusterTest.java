@@ -115,12 +115,11 @@ class ForeignClusterTest {
 
     /** The cluster shrinks to a, whose file stays. The others then form a cluster without a. */
     private long reuseRemovedVoters() {
-        cluster.start("a", "b", "c", "n").runFor(LONG);
-        cluster.offers("b", Files.of(2, Conversation.quick(), "a", "b", "c"));
-        cluster.runFor(LONG).offers("b", Files.of(3, Conversation.quick(), "a", "b"));
-        cluster.runFor(LONG).offers("b", Files.of(4, Conversation.quick(), "a"));
-        cluster.runFor(LONG).crash("a", "b", "c", "n");
-        for (String server : List.of("b", "c", "n")) {
+        cluster.start("a", "b", "c").runFor(LONG);
+        cluster.offers("b", Files.of(2, Conversation.quick(), "a", "b"));
+        cluster.runFor(LONG).offers("b", Files.of(3, Conversation.quick(), "a"));
+        cluster.runFor(LONG).crash("a", "b", "c");
+        for (String server : List.of("b", "c")) {
             cluster.loseDisk(server).file(server, FIRST).start(server);
         }
         cluster.runFor(LONG).recover("b", "a");
@@ -136,8 +135,23 @@ class ForeignClusterTest {
         cluster.start("a").runFor(LONG);
 
         assertThat(cluster.get("a").view().clusterId()).isNotEqualTo(theirs);
-        assertThat(version("a")).isEqualTo(4);
+        assertThat(version("a")).isEqualTo(3);
         assertThat(cluster.isLeased("a")).isTrue();
+    }
+
+    @Test
+    void twoClustersThatARecoveryHasFoundedDoNotReplaceEachOther() {
+        cluster.cutBoth("c", "a").cutBoth("c", "b").start("a", "b", "c").runFor(LONG);
+        cluster.recover("c", "a", "b");
+        cluster.recover("a", "c");
+        long trial = cluster.runFor(LONG).get("c").view().clusterId();
+        long production = cluster.get("a").view().clusterId();
+
+        cluster.heal().runFor(LONG);
+
+        assertThat(cluster.get("a").view().clusterId()).isEqualTo(production);
+        assertThat(cluster.get("c").view().clusterId()).isEqualTo(trial);
+        assertThat(cluster.noticesWith("c runs in another cluster")).hasSize(2);
     }
 
     @Test

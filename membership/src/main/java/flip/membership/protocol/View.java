@@ -6,7 +6,6 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -226,7 +225,8 @@ public record View(
         int recoveries = lineage().size();
         int otherRecoveries = other.lineage().size();
         return clusterId != other.clusterId()
-                && !Collections.disjoint(lineage(), other.lineage())
+                // The id 0 stands for no cluster, so it is no common origin.
+                && lineage().stream().anyMatch(id -> id != 0 && other.lineage().contains(id))
                 && (recoveries > otherRecoveries
                         || (recoveries == otherRecoveries && clusterId > other.clusterId()));
     }
