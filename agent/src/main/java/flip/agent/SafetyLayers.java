@@ -57,15 +57,23 @@ final class SafetyLayers {
                         .filter(word -> word.startsWith(KERNEL_LEASE + "="))
                         .map(word -> word.substring(KERNEL_LEASE.length() + 1))
                         .findFirst()
-                        .map(
-                                word ->
-                                        outdated && !word.equals(LayersReport.NONE)
-                                                ? LayersReport.UNKNOWN
-                                                : word)
                         .orElse("");
         return new LayersReport(
-                driver.named(),
-                words.contains("will"),
-                ToolReader.hasKernelLease(spec) ? lease : "");
+                driver.named(), words.contains("will"), inForce(lease, spec, outdated));
+    }
+
+    /** Kernel lease that the data have, if their driver offers this one. */
+    private static String inForce(String offered, SystemSpec spec, boolean outdated) {
+        Set<Boolean> configured = ToolReader.kernelLeases(spec);
+        if (!configured.contains(true) || offered.isEmpty()) {
+            return "";
+        }
+        if (offered.equals(LayersReport.NONE)) {
+            return offered;
+        }
+        if (outdated) {
+            return LayersReport.UNKNOWN;
+        }
+        return configured.contains(false) ? LayersReport.PARTLY : offered;
     }
 }

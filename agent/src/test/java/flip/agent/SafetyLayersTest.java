@@ -10,6 +10,8 @@ import flip.systems.catalog.Catalog;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which of the configured protection is in force. */
 class SafetyLayersTest {
@@ -56,6 +58,30 @@ class SafetyLayersTest {
                                 CATALOG, SELF, saying("kernel_lease=nftables"), Set.of("d", "k")))
                 .containsEntry("k", new LayersReport("ip_driver", false, LayersReport.UNKNOWN))
                 .containsEntry("d", new LayersReport("ip_driver", false, ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {"kernel_lease": false} | "5"                                            | ''
+                    {"kernel_lease": null}  | "5"                                            | ''
+                    {}                      | {"id": "5", "config": {"kernel_lease": false}} | partly
+                    {}                      | "5"                                            | nftables
+                    """)
+    void aConfigThatTurnsTheKernelLeaseOffIsShown(String config, String datum, String shown) {
+        String text =
+                """
+                {"servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["k"], "config": {"k": %s}}},
+                 "cluster": {"system": {"k": {
+                   "driver": "ip_driver", "kernel_lease": true, "data": ["4", %s]}}}}
+                """
+                        .formatted(config, datum);
+        Catalog catalog = new AgreedCatalogReader(SELF).read(text);
+
+        assertThat(SafetyLayers.of(catalog, SELF, saying("kernel_lease=nftables"), Set.of()))
+                .containsEntry("k", new LayersReport("ip_driver", false, shown));
     }
 
     @Test

@@ -180,7 +180,8 @@ public record StatusReport(
      * @param lastWill whether the driver can send a last will
      * @param kernelLease what makes the kernel stop the service when the lease ends: {@code
      *     nftables}. {@code none} if it is configured but missing; empty if it is not configured.
-     *     {@code unknown} while data are held with former settings
+     *     {@code unknown} while data are held with former settings. {@code partly} if a config
+     *     turns it off for some data
      */
     public record LayersReport(String driver, boolean lastWill, String kernelLease) {
         /** The kernel lease is configured, but the driver has none. */
@@ -188,6 +189,9 @@ public record StatusReport(
 
         /** The kernel lease is configured, but data may have been acquired without it. */
         public static final String UNKNOWN = "unknown";
+
+        /** Only some data of the system have a kernel lease. */
+        public static final String PARTLY = "partly";
     }
 
     /**

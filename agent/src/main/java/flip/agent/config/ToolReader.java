@@ -1,10 +1,12 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -22,11 +24,17 @@ public final class ToolReader {
         this.fields = fields;
     }
 
-    /** Tells whether the driver of a system finds {@code kernel_lease} in its configs. */
+    /** Tells whether any datum of a system has {@code kernel_lease} on this server. */
     public static boolean hasKernelLease(SystemSpec spec) {
+        return kernelLeases(spec).contains(true);
+    }
+
+    /** Values of {@code kernel_lease} among the data of a system. A config may override it. */
+    public static Set<Boolean> kernelLeases(SystemSpec spec) {
         return spec.groups().stream()
                 .flatMap(group -> group.data().stream())
-                .anyMatch(datum -> datum.environment().containsKey(VARIABLE));
+                .map(datum -> "true".equals(datum.environment().get(VARIABLE)))
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     boolean isDriver() {
