@@ -63,7 +63,7 @@ class EverydayTest {
 
         assertThat(flip("move ip " + SECOND + " flip1 --dry-run")).contains("would move to flip1");
         flip("ban flip1 ip --for 2s");
-        scene.lab().timeline().await(it -> it.holders(FIRST).contains("flip"), Scene.PATIENCE);
+        scene.awaitTimeline(it -> it.holders(FIRST).contains("flip"));
         awaitOwners("flip1", "flip", "");
 
         flip("pause");

@@ -2,7 +2,6 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,7 +62,7 @@ class ForeignAddressTest {
 
         // As a restart of the network does it, if the address is still in its configuration.
         scene.host("flip").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
-        scene.lab().timeline().await(it -> it.holders(FIRST).size() == 2, PATIENCE);
+        scene.awaitTimeline(it -> it.holders(FIRST).size() == 2);
         scene.awaitTable(ALL_UP);
     }
 
@@ -81,7 +80,7 @@ class ForeignAddressTest {
         scene.awaitTable(ALL_UP);
 
         scene.host("flip").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
-        scene.lab().timeline().await(it -> it.holders(FIRST).size() == 2, PATIENCE);
+        scene.awaitTimeline(it -> it.holders(FIRST).size() == 2);
 
         scene.awaitTable(ALL_UP);
     }
@@ -95,6 +94,6 @@ class ForeignAddressTest {
         scene.agents().startAll();
 
         scene.awaitTable(ALL_UP);
-        scene.lab().timeline().await(it -> it.holders(FIRST).size() == 1, PATIENCE);
+        scene.awaitTimeline(it -> it.holders(FIRST).size() == 1);
     }
 }

@@ -147,7 +147,7 @@ class MissingCardTest {
         long failed = System.nanoTime();
         List<Host> hosts = scene.lab().hosts().servers();
         scene.segment().pullCables(hosts);
-        scene.lab().timeline().await(it -> it.holders(FIRST).isEmpty(), Scene.PATIENCE);
+        scene.awaitTimeline(it -> it.holders(FIRST).isEmpty());
         hosts.forEach(scene.segment()::plugCable);
 
         scene.awaitAllUp();

@@ -135,6 +135,13 @@ final class Scene implements AfterEachCallback {
                 .isEqualTo(new TreeMap<>(table));
     }
 
+    /** Waits until the addresses of the hosts fulfil a condition. */
+    void awaitTimeline(Predicate<Timeline> wanted) {
+        assertThat(lab().timeline().await(wanted, PATIENCE))
+                .as(() -> "who has which address: " + lab().timeline().table(addresses))
+                .isTrue();
+    }
+
     /** Waits until a host answers the client. */
     void awaitAnswer(String address, String host) {
         assertThat(lab().answers().awaitFrom(address, host, System.nanoTime(), PATIENCE))
