@@ -151,6 +151,17 @@ final class Holding {
         started(run);
     }
 
+    /** Notes that somebody else may have put the datum on this host. Its failures stay known. */
+    void found(ConfiguredDatum configuredDatum) {
+        if (isHeld()) {
+            throw new AssertionError(configuredDatum.name() + " is found while it is " + state);
+        }
+        variants.clear();
+        variants.add(configuredDatum);
+        state = HoldingState.UNKNOWN;
+        leasedUntil = Moment.NEVER;
+    }
+
     /** Makes the release due, after a running {@code alive} has ended. */
     void release(Moment now) {
         if (!isAliveOrStarting()) {

@@ -61,9 +61,12 @@ final class Holdings {
     /** Adds a datum that somebody else may have put on this host, and that must be released. */
     void sweepForeign(ConfiguredDatum configuredDatum) {
         // Without room, a later look at the host finds it.
-        if (!holdings.containsKey(configuredDatum.name())
+        if (!isHeld(configuredDatum.name())
                 && configurationTexts.elementSet().size() < PossibleHoldings.MOST_PARTS - 2) {
-            leftBehind(configuredDatum);
+            Holding holding =
+                    find(configuredDatum.name()).orElseGet(() -> Holding.down(configuredDatum));
+            holding.found(configuredDatum);
+            add(holding);
         }
     }
 
@@ -195,6 +198,11 @@ final class Holdings {
 
     Optional<Holding> find(DatumName name) {
         return Optional.ofNullable(holdings.get(name));
+    }
+
+    /** Returns whether the datum counts as held. One that has failed here does not. */
+    boolean isHeld(DatumName name) {
+        return find(name).filter(Holding::isHeld).isPresent();
     }
 
     HoldingState state(DatumName name) {

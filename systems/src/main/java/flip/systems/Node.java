@@ -375,8 +375,7 @@ public final class Node {
 
     /** Returns whether a datum belongs to another server, and flip does not hold it here. */
     public boolean isStranded(DatumName name) {
-        return reconciler.desiredState().isOfAnother(name)
-                && reconciler.holdings().find(name).isEmpty();
+        return reconciler.desiredState().isOfAnother(name) && !reconciler.holdings().isHeld(name);
     }
 
     /**

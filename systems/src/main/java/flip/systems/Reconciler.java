@@ -173,7 +173,7 @@ final class Reconciler {
 
     /** Releases a datum that somebody else put on this host, if it belongs to another server. */
     void found(DatumName name) {
-        if (desiredState.isOfAnother(name) && holdings.find(name).isEmpty()) {
+        if (desiredState.isOfAnother(name) && !holdings.isHeld(name)) {
             tell(new Notice.Warned(name + " belongs to another server: it is released here"));
             desiredState.plan().configured(name).ifPresent(holdings::sweepForeign);
             trigger.change();

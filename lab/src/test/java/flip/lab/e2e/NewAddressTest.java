@@ -1,13 +1,13 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,7 +45,25 @@ class NewAddressTest {
 
         gateway.namespace().ip("address", "del", FIRST + "/24", "dev", Host.INTERFACE);
         scene.awaitTable(Map.of(FIRST, "flip", SECOND, "flip"));
-        scene.lab().timeline().await(it -> it.holders(FIRST).size() == 1, PATIENCE);
+        scene.awaitTimeline(it -> it.holders(FIRST).size() == 1);
+    }
+
+    @Test
+    void aServerThatHadItBeforeReleasesItWhenItGoesToAnother() {
+        scene.cluster(
+                List.of("flip", "flip1", "flip2", GATEWAY),
+                List.of(FIRST, SECOND),
+                hosts -> file(hosts, "driver").with("ip", "{'failure_timeout': 600000}"));
+        for (String host : List.of("flip1", GATEWAY)) {
+            scene.host(host).namespace().ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
+        }
+        scene.awaitTimeline(it -> it.holders(FIRST).size() == 2);
+        scene.agents().startAll();
+        awaitProblem("flip1", "another machine has this address");
+
+        scene.host(GATEWAY).namespace().ip("address", "del", FIRST + "/32", "dev", Host.INTERFACE);
+
+        scene.awaitTimeline(it -> !it.holders(FIRST).contains("flip1"));
     }
 
     private static ClusterFile file(Hosts hosts, String tools) {
