@@ -61,8 +61,7 @@ class ForeignAddressTest {
         scene.awaitTable(ALL_UP);
 
         // As a restart of the network does it, if the address is still in its configuration.
-        scene.host("flip").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
-        scene.awaitTimeline(it -> it.holders(FIRST).size() == 2);
+        putOnASecondServer();
         scene.awaitTable(ALL_UP);
     }
 
@@ -79,8 +78,7 @@ class ForeignAddressTest {
         }
         scene.awaitTable(ALL_UP);
 
-        scene.host("flip").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
-        scene.awaitTimeline(it -> it.holders(FIRST).size() == 2);
+        putOnASecondServer();
 
         scene.awaitTable(ALL_UP);
     }
@@ -95,5 +93,12 @@ class ForeignAddressTest {
 
         scene.awaitTable(ALL_UP);
         scene.awaitTimeline(it -> it.holders(FIRST).size() == 1);
+    }
+
+    /** Waits for the change in the history, because the agent may undo it at once. */
+    private void putOnASecondServer() {
+        long begun = System.nanoTime();
+        scene.host("flip").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
+        scene.awaitTimeline(it -> !it.onSeveral(FIRST, begun, System.nanoTime()).isZero());
     }
 }
