@@ -33,7 +33,12 @@ final class SupervisionReader {
         this.fields = fields;
     }
 
-    Supervision read(SystemSpec.Kind kind, SystemSpec.NoQuorumPolicy policy) {
+    /**
+     * Reads the keys.
+     *
+     * @param fencesItself true if the kernel silences all data of a server that lost its lease
+     */
+    Supervision read(SystemSpec.Kind kind, boolean fencesItself) {
         if (kind == SystemSpec.Kind.REPLICATE && !failback().isZero()) {
             fields.refuse(
                     "failback", "replicated data do not move, and so do not return", "Remove it.");
@@ -58,7 +63,7 @@ final class SupervisionReader {
                                         "never"))
                         .orElse(usual.restart()),
                 program(fields, "change"),
-                fence(policy),
+                fence(fencesItself),
                 fields.duration("fence_timeout", SHORTEST).orElse(usual.fenceTimeout()));
     }
 
@@ -87,10 +92,8 @@ final class SupervisionReader {
         return wait.orElse(Duration.ZERO);
     }
 
-    private Program fence(SystemSpec.NoQuorumPolicy policy) {
-        if (fields.has("fence")
-                && policy == SystemSpec.NoQuorumPolicy.STOP
-                && fields.flag("kernel_lease").orElse(false)) {
+    private Program fence(boolean fencesItself) {
+        if (fields.has("fence") && fencesItself) {
             fields.problems()
                     .useless(
                             fields.place("fence"),

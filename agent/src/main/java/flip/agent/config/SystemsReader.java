@@ -129,6 +129,10 @@ final class SystemsReader {
                                 job
                                         ? SystemSpec.NoQuorumPolicy.STOP
                                         : SystemSpec.NoQuorumPolicy.FREEZE);
+        Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));
+        boolean fencesItself =
+                policy == SystemSpec.NoQuorumPolicy.STOP
+                        && tool.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
         return new SystemSpec(
                 name,
                 kind,
@@ -145,7 +149,7 @@ final class SystemsReader {
                 fields.whole("parallel", 1, MOST_PARALLEL)
                         .orElse(tool.isDriver() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
-                new SupervisionReader(fields).read(kind, policy));
+                new SupervisionReader(fields).read(kind, fencesItself));
     }
 
     /** Servers that carry the system, in the order of the roster. */

@@ -6,6 +6,7 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -35,6 +36,29 @@ public final class ToolReader {
                 .flatMap(group -> group.data().stream())
                 .map(datum -> "true".equals(datum.environment().get(VARIABLE)))
                 .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /**
+     * Tells whether the system sets {@code kernel_lease}, and no config turns it off for any datum
+     * or server. The answer is the same on all servers.
+     *
+     * @param outside configs that the system gets from the cluster and from its servers
+     */
+    boolean isAlwaysLeased(Stream<? extends Json> outside) {
+        return fields.flag(KERNEL_LEASE).orElse(false)
+                && !turnsLeaseOff(fields.object())
+                && outside.noneMatch(ToolReader::turnsLeaseOff);
+    }
+
+    private static boolean turnsLeaseOff(Json value) {
+        if (value instanceof Json.Members object) {
+            return object.find(KERNEL_LEASE)
+                            .filter(lease -> !lease.scalar().equals(Optional.of("true")))
+                            .isPresent()
+                    || object.members().stream().anyMatch(it -> turnsLeaseOff(it.value()));
+        }
+        return value instanceof Json.Items list
+                && list.items().stream().anyMatch(ToolReader::turnsLeaseOff);
     }
 
     boolean isDriver() {

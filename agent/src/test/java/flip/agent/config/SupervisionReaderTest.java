@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SupervisionReaderTest {
     private static String file(String keys) {
@@ -81,6 +82,29 @@ class SupervisionReaderTest {
 
         assertThat(catalog.systems().values().asList().get(0).supervision().fence())
                 .isEqualTo(isFenced ? new Program(ImmutableList.of("off")) : Program.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$server", "$cluster", "$system", "$datum"})
+    void aFenceStaysIfAnyConfigTurnsTheKernelLeaseOff(String place) {
+        String text =
+                """
+                {"key": "a key of sixteen or more", "id": "a",
+                 "servers": {
+                   "a": {"ip": "127.0.0.1", "port": 1, "systems": ["s"]},
+                   "b": {"ip": "127.0.0.1", "port": 2, "systems": ["s"], "config": {"s": {"interface": "eth0"$server}}}},
+                 "cluster": {"config": {"interface": "eth0"$cluster}, "system": {"s": {
+                   "driver": "ip_driver", "no_quorum_policy": "stop", "kernel_lease": true,
+                   "fence": "off", "config": {"interface": "eth0"$system},
+                   "data": [{"id": "10.0.0.1", "config": {"interface": "eth0"$datum}}, "10.0.0.2"]}}}}
+                """
+                        .replace(place, ", \"kernel_lease\": false")
+                        .replaceAll("\\$\\w+", "");
+
+        Catalog catalog = Fixtures.catalog(text);
+
+        assertThat(catalog.systems().values().asList().get(0).supervision().fence())
+                .isEqualTo(new Program(ImmutableList.of("off")));
     }
 
     @Test
