@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Entry point of the process. Starts the agent, or passes a command on. */
@@ -46,7 +47,11 @@ public final class Main {
                 Agent agent = new Agent(config, accepted.settings());
                 Signals.on("TERM", agent::leave);
                 Signals.on("INT", agent::leave);
-                Signals.on("HUP", agent::reload);
+                if (!Signals.on("HUP", agent::reload)) {
+                    LoggerFactory.getLogger(Agent.class)
+                            .warn(
+                                    "SIGHUP does not reload the file: the agent was started with the signal ignored, as by nohup; start it with setsid instead");
+                }
                 HeapWatch heapWatch = heapWatch(config, accepted.settings(), agent);
                 heapWatch.begin();
                 return heapWatch.exitCode(agent.run());

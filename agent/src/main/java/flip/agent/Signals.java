@@ -17,8 +17,12 @@ final class Signals {
 
     private Signals() {}
 
-    /** Runs this action after the signal has arrived, on a thread of the system. */
-    static void on(String name, Runnable action) {
+    /**
+     * Runs this action after the signal has arrived, on a thread of the system.
+     *
+     * @return false if the process was started with the signal ignored. Java cannot undo that
+     */
+    static boolean on(String name, Runnable action) {
         Runnable once = oneAtATime(action);
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
@@ -29,11 +33,15 @@ final class Signals {
                         return null;
                     };
             Method install = signal.getMethod("handle", signal, receiver);
-            install.invoke(
-                    null,
-                    signal.getConstructor(String.class).newInstance(name),
-                    Proxy.newProxyInstance(
-                            Signals.class.getClassLoader(), new Class<?>[] {receiver}, invoked));
+            Object former =
+                    install.invoke(
+                            null,
+                            signal.getConstructor(String.class).newInstance(name),
+                            Proxy.newProxyInstance(
+                                    Signals.class.getClassLoader(),
+                                    new Class<?>[] {receiver},
+                                    invoked));
+            return !receiver.getField("SIG_IGN").get(null).equals(former);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("this Java cannot handle signals", e);
         }

@@ -82,6 +82,19 @@ class WrongStartTest {
     }
 
     @Test
+    void anAgentUnderNohupSaysThatItCannotReload() {
+        scene.documented(Timings.SHORT);
+        Pattern warning = Pattern.compile("SIGHUP does not reload the file");
+
+        Daemon deaf = scene.agents().startAfter("flip", "trap '' HUP");
+        Daemon usual = scene.agents().start("flip1");
+
+        assertThat(deaf.awaitLine(warning, PATIENCE)).isTrue();
+        assertThat(usual.awaitLine(Pattern.compile("ready;"), PATIENCE)).isTrue();
+        assertThat(usual.lines(warning)).isEmpty();
+    }
+
+    @Test
     void aPortInUseEndsTheAgent() throws IOException {
         scene.allUpBut("flip1", Timings.SHORT);
         Host host = scene.host("flip1");
