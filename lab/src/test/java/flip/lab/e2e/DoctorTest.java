@@ -9,6 +9,8 @@ import com.google.gson.JsonParser;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Findings of {@code flip doctor} on hosts that are ready, and on hosts that are not. */
 @NeedsNamespaces
@@ -90,6 +92,25 @@ class DoctorTest {
                 .singleElement()
                 .asString()
                 .contains(FIRST, "the machine " + Stranger.hardware(scene.host("flip2")));
+    }
+
+    /** No ARP tells of these copies, so status may say healthy. Even the arbiter has one. */
+    @ParameterizedTest
+    @CsvSource({"flip1, 192.168.0.7, 192.168.0.7", "flip2, fd00::7, fd00:0:0:0:0:0:0:7"})
+    void anAddressOnAnotherInterfaceIsNamed(String server, String address, String shown) {
+        scene.documented(Timings.SHORT).addresses(address);
+        Netns host = scene.host(server).namespace();
+        host.ip("address", "add", address, "dev", Host.INTERFACE);
+
+        assertThat(doctor(server, "true", 0)).noneMatch(line -> line.contains("does not remove"));
+
+        host.ip("address", "add", address, "dev", "lo");
+
+        assertThat(doctor(server, "true", 0))
+                .filteredOn(line -> line.contains("does not remove"))
+                .singleElement()
+                .asString()
+                .matches("warn +interface lo +has " + shown + ",.*");
     }
 
     /** With nft, the kernel accepts the rules. */

@@ -110,6 +110,9 @@ public final class DoctorCommand implements Callable<Integer> {
                         .toList();
         List<SystemSpec> addresses = systems.stream().filter(DoctorCommand::usesOurTools).toList();
         findings.addAll(new HostCheck(addresses, path()).findings());
+        findings.addAll(
+                OtherInterfacesCheck.findings(
+                        WatchedAddresses.all(settings.catalog(), settings.self())));
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
             findings.addAll(NeighboursCheck.findings(systems));

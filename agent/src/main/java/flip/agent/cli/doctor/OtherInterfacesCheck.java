@@ -1,0 +1,55 @@
+package flip.agent.cli.doctor;
+
+import static com.google.common.collect.ImmutableSetMultimap.toImmutableSetMultimap;
+
+import com.google.common.collect.ImmutableSetMultimap;
+import flip.agent.config.WatchedAddresses.Watched;
+import flip.agent.host.Interfaces;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Finds moving addresses on other interfaces than the configured ones. flip never removes them
+ * there, so this host answers each client that reaches it. A server behind a load balancer does
+ * that on purpose, with the address on lo.
+ */
+final class OtherInterfacesCheck {
+    private OtherInterfacesCheck() {}
+
+    /** One warning for each such interface. */
+    static List<Finding> findings(Set<Watched> configured) throws SocketException {
+        ImmutableSetMultimap<InetAddress, String> places =
+                configured.stream()
+                        .collect(toImmutableSetMultimap(Watched::address, Watched::place));
+        List<Finding> findings = new ArrayList<>();
+        for (NetworkInterface card : NetworkInterface.networkInterfaces().toList()) {
+            card.inetAddresses()
+                    .filter(address -> places.containsKey(address) && !address.isLinkLocalAddress())
+                    .filter(
+                            address ->
+                                    places.get(address).stream()
+                                            .noneMatch(place -> isName(place, card)))
+                    .findFirst()
+                    .ifPresent(address -> findings.add(warning(address, card)));
+        }
+        return findings;
+    }
+
+    private static boolean isName(String place, NetworkInterface card) {
+        return place.equals(card.getName())
+                || Interfaces.main(place).filter(card.getName()::equals).isPresent();
+    }
+
+    private static Finding warning(InetAddress address, NetworkInterface card) {
+        return Finding.warn(
+                "interface " + card.getName(),
+                "has "
+                        + address.getHostAddress().replaceFirst("%.*", "")
+                        + ", and flip does not remove it there: this host answers for it beside the owner",
+                "remove it, unless a load balancer needs it there");
+    }
+}
