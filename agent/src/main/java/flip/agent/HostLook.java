@@ -81,7 +81,7 @@ final class HostLook implements AutoCloseable {
     private final DriverRegistry drivers;
     private Future<?> next = CompletableFuture.completedFuture(null);
 
-    /** Whether a failure has asked for the next look. */
+    /** Whether a failure or a change has asked for the next look. */
     private boolean soon;
 
     /** Whether a look at the carriers waits already. Links may change by the thousand. */
@@ -177,9 +177,10 @@ final class HostLook implements AutoCloseable {
         return all.buildOrThrow();
     }
 
-    /** Takes the catalog that is in force now. */
+    /** Takes a new catalog, and looks soon: this host may have one of its addresses already. */
     void use(Catalog inForce) {
         catalog = inForce;
+        soon();
     }
 
     /** Sentences about the addresses and scripts of this host. */
@@ -189,8 +190,8 @@ final class HostLook implements AutoCloseable {
     }
 
     /**
-     * Looks soon, because something has failed here. Not at once: two failures in a row would take
-     * a driver that restarts for one that does not start.
+     * Looks soon, because something has failed or changed here. Not at once: two failures in a row
+     * would take a driver that restarts for one that does not start.
      */
     synchronized void soon() {
         changed();

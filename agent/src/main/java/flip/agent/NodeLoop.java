@@ -415,10 +415,11 @@ final class NodeLoop implements World {
         driverAdapter.use(catalog);
         watchAdapter.use(catalog);
         newAddresses.use(catalog);
+        hostLook.ifPresent(look -> look.use(found));
         health.use(catalog);
     }
 
-    /** Names who looks at the host after a failure or a new view. */
+    /** Names who looks at the host after a failure, a new view or a new catalog. */
     void tells(HostLook look) {
         hostLook = Optional.of(look);
     }

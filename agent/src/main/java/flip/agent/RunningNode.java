@@ -127,7 +127,6 @@ final class RunningNode implements AutoCloseable {
      * Tells the node which addresses are misplaced here, and which systems this host cannot hold.
      */
     private void looked(HostLook.Found found) {
-        hostLook.use(node.catalog());
         present = found.present();
         ImmutableSet<DatumName> now =
                 found.present().stream()

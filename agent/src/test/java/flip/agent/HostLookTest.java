@@ -83,7 +83,7 @@ class HostLookTest {
         assertThat(lacking("ip_driver", "10.0.0.1")).isEmpty();
     }
 
-    /** Its result has the agent pass on the catalog in force, which may have addresses by then. */
+    /** A later catalog may have addresses. */
     @Test
     void aHostWithoutAddressesGoesOnLooking() {
         Catalog catalog = catalog("ip_driver", "10.0.0.2", "");

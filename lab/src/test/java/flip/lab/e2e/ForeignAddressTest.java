@@ -95,6 +95,29 @@ class ForeignAddressTest {
         scene.awaitTimeline(it -> it.holders(FIRST).size() == 1);
     }
 
+    /** The regular looks at the host come every five seconds, and would find it only later. */
+    @Test
+    void theyAreFoundSoonAfterTheConfigurationGetsThem() {
+        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        ClusterFile both = file.copy();
+        both.json().addProperty("version", 2);
+        file.addresses(SECOND);
+        scene.host("flip2").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
+        scene.agents().startAll();
+        scene.awaitTimeline(it -> it.holders(SECOND).size() == 1);
+        scene.assertNothingMovesFor(Duration.ofSeconds(2));
+
+        scene.agents().reload("flip2", both);
+
+        assertThat(
+                        scene.lab()
+                                .timeline()
+                                .await(
+                                        it -> !it.holders(FIRST).contains("flip2"),
+                                        Duration.ofMillis(4500)))
+                .isTrue();
+    }
+
     /** Waits for the change in the history, because the agent may undo it at once. */
     private void putOnASecondServer() {
         long begun = System.nanoTime();
