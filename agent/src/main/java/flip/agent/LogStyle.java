@@ -1,7 +1,6 @@
 package flip.agent;
 
 import com.google.common.base.Splitter;
-import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
 import flip.agent.config.FlipVersion;
 import flip.agent.script.OutputLines;
@@ -112,8 +111,7 @@ final class LogStyle extends Handler {
         // Names may come from other servers, and must not forge a line.
         String line = start + OutputLines.printable(String.valueOf(entry.getMessage())) + "\n";
         if (entry.getThrown() != null) {
-            String trace = Throwables.getStackTraceAsString(entry.getThrown());
-            line += OutputLines.printableJson(trace).replaceAll("\n(?=[^\t])", "\n\t");
+            line += OutputLines.printableTrace(entry.getThrown()).replaceAll("\n(?=[^\t])", "\n\t");
         }
         byte[] bytes = (journal ? wrapped(line, start) : line).getBytes(StandardCharsets.UTF_8);
         System.out.write(bytes, 0, bytes.length);

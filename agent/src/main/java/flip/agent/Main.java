@@ -1,6 +1,5 @@
 package flip.agent;
 
-import com.google.common.base.Throwables;
 import flip.agent.cli.Commands;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -31,7 +30,7 @@ public final class Main {
                             : Commands.run(arguments, Main::agent));
         } catch (RuntimeException | Error e) {
             // Other threads would keep the process alive for ever.
-            System.err.print(OutputLines.printableJson(Throwables.getStackTraceAsString(e)));
+            System.err.print(OutputLines.printableTrace(e));
             System.exit(Agent.BROKEN);
         }
     }

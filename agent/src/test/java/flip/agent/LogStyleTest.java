@@ -59,10 +59,11 @@ class LogStyleTest {
     @Test
     void noExceptionForgesALine() {
         LogRecord failed = new LogRecord(Level.SEVERE, "failed");
-        failed.setThrown(new IllegalStateException("a\n<3>b"));
+        failed.setThrown(new IllegalStateException("a\n<3>b", new AssertionError("c\nd")));
         new LogStyle(true).publish(failed);
 
-        assertThat(log.toString(StandardCharsets.UTF_8)).contains("a\n\t\\u003c3>b\n\tat ");
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .contains("a\\n\\u003c3>b\n\tat ", "c\\nd\n");
     }
 
     /** The journal would cut the line itself, and read a severity from the start of the rest. */

@@ -2,7 +2,6 @@ package flip.agent.cli;
 
 import static java.util.Comparator.comparingInt;
 
-import com.google.common.base.Throwables;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.PrintableWriter;
@@ -165,7 +164,7 @@ public final class Commands implements Runnable {
             return told.exitCode();
         }
         // A fault in flip. Its message may quote a hostile file.
-        err.print(OutputLines.printableJson(Throwables.getStackTraceAsString(failure)));
+        err.print(OutputLines.printableTrace(failure));
         return ExitCode.FAILED;
     }
 

@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import com.google.common.base.Throwables;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.function.Consumer;
@@ -127,6 +128,15 @@ public final class OutputLines {
             }
         }
         return clean.toString();
+    }
+
+    /** Stack trace in which no message has a control character or starts a line. */
+    public static String printableTrace(Throwable failure) {
+        String trace = Throwables.getStackTraceAsString(failure);
+        for (Throwable cause : Throwables.getCausalChain(failure)) {
+            trace = trace.replace(cause.toString(), cause.toString().replace("\n", "\\n"));
+        }
+        return printableJson(trace);
     }
 
     /**
