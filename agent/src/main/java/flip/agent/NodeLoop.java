@@ -225,7 +225,6 @@ final class NodeLoop implements World {
         return endpoint.orElseThrow();
     }
 
-    /** Writer of the state. */
     DiskWriter disk() {
         return disk;
     }
