@@ -40,7 +40,20 @@ class DoctorTest {
                         line -> line.matches("ok +server flip2 +is reached: a round trip takes .*"))
                 .anyMatch(line -> line.matches("ok +data_dir +a write is durable after .*"))
                 .anyMatch(line -> line.matches("warn +system ip +is held by scripts.*"))
-                .noneMatch(line -> line.startsWith("fail"));
+                .noneMatch(line -> line.startsWith("fail") || line.matches("warn +voters .*"));
+    }
+
+    @Test
+    void aFileThatLacksAVoterOfTheClusterIsNamed() {
+        ClusterFile file = scene.allUp(Timings.DOCUMENTED);
+
+        file.server("flip").addProperty("voter", false);
+
+        assertThat(doctor("flip1", "true", 0))
+                .anyMatch(
+                        line ->
+                                line.matches(
+                                        "warn +voters .*lacks these voters: flip\\..*--save.*"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import flip.agent.config.Settings;
 import flip.agent.host.HostNames;
 import flip.agent.net.ListenAddress;
 import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -14,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -60,7 +62,30 @@ final class MembersCheck {
                 source(self, server).ifPresent(findings::add);
             }
         }
+        agent.flatMap(this::missingVoters).ifPresent(findings::add);
         return findings;
+    }
+
+    /** An empty data_dir leaves only the voters of the file (docs/attacks.md, M17). */
+    private Optional<Finding> missingVoters(StatusReport report) {
+        List<String> listed =
+                settings.catalog().configuration().roster().voters().stream()
+                        .map(ServerId::value)
+                        .toList();
+        List<String> missing =
+                report.servers().entrySet().stream()
+                        .filter(it -> it.getValue().voter() && !listed.contains(it.getKey()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Finding.warn(
+                        "voters",
+                        "the file lacks these voters: %s. With an empty data_dir, this server may form a second cluster"
+                                .formatted(String.join(", ", missing)),
+                        "run `flip config --save`"));
     }
 
     /** The other server keeps room only for packets from {@code ip} (docs/attacks.md, S10). */
