@@ -49,7 +49,7 @@ final class OtherInterfacesCheck {
                 "interface " + card.getName(),
                 "has "
                         + address.getHostAddress().replaceFirst("%.*", "")
-                        + ", and flip does not remove it there: this host answers for it beside the owner",
+                        + ", and flip does not remove it there: this host may answer beside the owner",
                 "remove it, unless a load balancer needs it there");
     }
 }
