@@ -40,7 +40,7 @@
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
     </dependency>
-    <!-- TLC, the checker of the model in docs/model. -->
+    <!-- TLC, the checker of the model in docs/internals/model. -->
     <dependency>
       <groupId>de.hhu.stups</groupId>
       <artifactId>tlatools</artifactId>

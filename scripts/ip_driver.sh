@@ -1,7 +1,7 @@
 #!/bin/sh
 # The address driver: ip_driver LOCK_FILE
 #
-# One process serves all systems that name it. The agent speaks to it in lines (docs/driver.md). If the agent is gone, or
+# One process serves all systems that name it. The agent speaks to it in lines (docs/reference/driver.md). If the agent is gone, or
 # does not renew a lease, the driver releases the addresses within milliseconds. There is no time to start programs for
 # that. So it is written in Perl, which every Debian has.
 set -u

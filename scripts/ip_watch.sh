@@ -1,7 +1,7 @@
 #!/bin/sh
 # The address watch: ip_watch
 #
-# One process serves all addresses of an agent, which speaks to it in lines (docs/watch.md). The watch reports other hosts
+# One process serves all addresses of an agent, which speaks to it in lines (docs/reference/watch.md). The watch reports other hosts
 # that claim an address, and addresses that somebody removed. It also announces them again and again. It ends when its
 # input closes.
 set -u

@@ -1,5 +1,5 @@
 #!/usr/bin/perl
-# The address driver: driver.pl LOCK_FILE. Its protocol is in docs/driver.md.
+# The address driver: driver.pl LOCK_FILE. Its protocol is in docs/reference/driver.md.
 use strict;
 use warnings;
 

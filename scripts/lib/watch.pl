@@ -1,5 +1,5 @@
 #!/usr/bin/perl
-# The address watch. Its protocol is in docs/watch.md.
+# The address watch. Its protocol is in docs/reference/watch.md.
 use strict;
 use warnings;
 

@@ -1,4 +1,4 @@
-# The driver protocol (docs/driver.md), and the main loop of the address driver.
+# The driver protocol (docs/reference/driver.md), and the main loop of the address driver.
 package Flip::Driver;
 use strict;
 use warnings;

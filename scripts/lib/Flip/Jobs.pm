@@ -1,4 +1,4 @@
-# The main loop of the driver of jobs (docs/driver.md). A job ends with its lease, and with the agent. The agent decides on
+# The main loop of the driver of jobs (docs/reference/driver.md). A job ends with its lease, and with the agent. The agent decides on
 # restarts. `down` is answered when the job is gone, which may be after later requests. Only this driver gets the line
 # `guard MILLISECONDS`: at its start, and with each configuration.
 package Flip::Jobs;

@@ -1,4 +1,4 @@
-# The lock of a driver (docs/driver.md).
+# The lock of a driver (docs/reference/driver.md).
 package Flip::Lock;
 use strict;
 use warnings;

@@ -1,4 +1,4 @@
-# The protocol of the address watch (docs/watch.md), and its main loop.
+# The protocol of the address watch (docs/reference/watch.md), and its main loop.
 package Flip::Watch;
 use strict;
 use warnings;

@@ -1,4 +1,4 @@
-/** The interface of plugins (docs/plugins.md). */
+/** The interface of plugins (docs/reference/plugins.md). */
 @NullMarked
 package flip.plugin;
 

@@ -3,8 +3,8 @@ package flip.membership;
 /**
  * Rules of the protocol that a test can switch off. Each switch is one condition. With the rule
  * off, the test must see a broken invariant. The agent always runs with all rules ({@link
- * Rules#ALL}). For the other rules, the lab compiles classes that break them. docs/design.md has
- * the text of R1 to R21, and of the rules for recovery.
+ * Rules#ALL}). For the other rules, the lab compiles classes that break them.
+ * docs/internals/design.md has the text of R1 to R21, and of the rules for recovery.
  */
 public enum Rule {
     /** R3: the base of a round is the lowest ballot that may have been chosen. */

@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides how this voter votes on changes, and whether it accepts a view (R5; docs/design.md,
- * "Agreement").
+ * Decides how this voter votes on changes, and whether it accepts a view (R5;
+ * docs/internals/design.md, "Agreement").
  */
 final class VotePolicy {
     private static final Vote AGREED = new Vote.Agreed();

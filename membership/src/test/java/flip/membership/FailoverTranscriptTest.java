@@ -182,9 +182,9 @@ final class FailoverTranscriptTest {
     }
 
     /**
-     * Steps 1 to 4 of a failover in docs/design.md. The vote waits until the last lease of the
-     * crashed server, and the guard, are over. Then the new owner runs {@code alive}, which is in
-     * the module systems. Messages to the crashed server are not shown.
+     * Steps 1 to 4 of a failover in docs/internals/design.md. The vote waits until the last lease
+     * of the crashed server, and the guard, are over. Then the new owner runs {@code alive}, which
+     * is in the module systems. Messages to the crashed server are not shown.
      */
     @Test
     void aCrashedServerIsVotedDown() {

@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /**
  * Time for which a driver may hold the data of a system without a word from its agent. After that
- * it releases them by itself. docs/driver.md derives the values.
+ * it releases them by itself. docs/reference/driver.md derives the values.
  *
  * @param until end of that time
  * @param own whether the agent alone grants it, without a quorum

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Body of {@code POST /v1/orders} (docs/changes.md, "The API"). A field of the wrong type is an
- * {@link IllegalArgumentException}, and so is one that the command does not take.
+ * Body of {@code POST /v1/orders} (docs/guides/changes.md, "The API"). A field of the wrong type is
+ * an {@link IllegalArgumentException}, and so is one that the command does not take.
  */
 public final class OrderRequest {
     /** Reason of the bans by which a drain moves one group after the other. The drain ends them. */

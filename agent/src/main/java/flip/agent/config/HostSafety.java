@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds settings that open this host to attackers (docs/attacks.md). Keys have their own reader.
+ * Finds settings that open this host to attackers (docs/internals/attacks.md). Keys have their own
+ * reader.
  */
 final class HostSafety {
     private final JsonFields file;

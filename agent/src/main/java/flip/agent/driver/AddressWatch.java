@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The watch on the addresses that this server holds. It is a resident program that notices when
  * another host claims one of them, or when one is gone, and that announces them again
- * (docs/watch.md). Where it cannot run, everything else goes on. No method waits for it.
+ * (docs/reference/watch.md). Where it cannot run, everything else goes on. No method waits for it.
  */
 public final class AddressWatch implements AutoCloseable {
     /** Looked up like a script. */

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One line from a driver (docs/driver.md) or from the address watch (docs/watch.md), and the
- * spelling of names in lines.
+ * One line from a driver (docs/reference/driver.md) or from the address watch
+ * (docs/reference/watch.md), and the spelling of names in lines.
  */
 sealed interface DriverMessage {
     /** The program is ready. The words say what it can do. */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * of its own writes to the process, so a hung process blocks no caller.
  */
 final class DriverProcess {
-    /** Longest line of the protocol, as docs/driver.md says. The rest is cut off. */
+    /** Longest line of the protocol, as docs/reference/driver.md says. The rest is cut off. */
     static final int LONGEST_LINE_BYTES = 1 << 20;
 
     /** Longest line on standard error. */

@@ -1,4 +1,4 @@
-/** Health checks, checks of data, hooks and plugins (docs/health.md). */
+/** Health checks, checks of data, hooks and plugins (docs/guides/health.md). */
 @NullMarked
 package flip.agent.health;
 

@@ -70,7 +70,9 @@ final class Changes {
             case "key remove" -> keys.remove(request, agreed, draft);
             default ->
                     throw new IllegalArgumentException(
-                            "there is no command " + command + "; docs/changes.md lists them");
+                            "there is no command "
+                                    + command
+                                    + "; docs/guides/changes.md lists them");
         };
     }
 

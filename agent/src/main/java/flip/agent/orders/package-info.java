@@ -1,5 +1,6 @@
 /**
- * Changes of a running cluster: commands, files that are read again, and keys (docs/changes.md).
+ * Changes of a running cluster: commands, files that are read again, and keys
+ * (docs/guides/changes.md).
  */
 @NullMarked
 package flip.agent.orders;

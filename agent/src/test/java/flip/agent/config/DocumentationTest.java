@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** docs/configuration.md agrees with the code that reads the file. */
+/** docs/reference/configuration.md agrees with the code that reads the file. */
 class DocumentationTest {
     private static final ServerId FLIP = new ServerId("flip");
     private static final ServerId FLIP1 = new ServerId("flip1");
@@ -29,7 +29,7 @@ class DocumentationTest {
     private final String documentation =
             Fixtures.text(
                     Path.of(System.getProperty("flip.repository", ".."))
-                            .resolve("docs/configuration.md"));
+                            .resolve("docs/reference/configuration.md"));
 
     @Test
     void everyKeyThatWorksIsDocumented() {

@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** As many {@code down} runs as docs/configuration.md promises, in the memory of an agent. */
+/**
+ * As many {@code down} runs as docs/reference/configuration.md promises, in the memory of an agent.
+ */
 class ManyRunsTest {
     @Test
     void theMemoryOfAnAgentSufficesForAllReleases(@TempDir Path place) throws Exception {

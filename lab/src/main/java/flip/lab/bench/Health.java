@@ -32,7 +32,7 @@ public final class Health {
     private static final String USAGE =
             """
         bin/bench health [RUNS]
-          measures five faults of a service, 5 times each, beside keepalived, and writes them to docs/benchmarks.md
+          measures five faults of a service, 5 times each, beside keepalived, and writes them to docs/internals/benchmarks.md
           needs root, and Debian's keepalived, nginx, curl and iputils-ping
         exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
         """;

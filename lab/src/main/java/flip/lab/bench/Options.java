@@ -28,7 +28,7 @@ record Options(
               --runs   rounds of each part instead of 10
               --only   one of the two contenders
               --idle   how long to idle, 600 s when not given
-              --out    the page; docs/benchmarks.md when not given, or lab/target/benchmarks.md for
+              --out    the page; docs/internals/benchmarks.md when not given, or lab/target/benchmarks.md for
                        a trial: with --runs, --only or --idle
             exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
             """;
@@ -71,7 +71,7 @@ record Options(
 
     /** Usual place of the page. A trial does not go to the documents. */
     private static Path usualPlace(boolean isTrial) {
-        String place = isTrial ? "lab/target/benchmarks.md" : "docs/benchmarks.md";
+        String place = isTrial ? "lab/target/benchmarks.md" : "docs/internals/benchmarks.md";
         return Repository.root().resolve(place);
     }
 

@@ -32,7 +32,7 @@ public final class Scale {
             """
             bin/bench scale [SERVERS]...
               measures clusters of these sizes (3 7 13 25 50) on network namespaces (as root), and writes
-              them to docs/benchmarks.md
+              them to docs/internals/benchmarks.md
             bin/bench scale addresses
               measures three servers with 5,000 addresses in the same way
             exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
@@ -107,7 +107,7 @@ public final class Scale {
                                 Runtime.getRuntime().availableProcessors(),
                                 table);
         new Page(
-                        Repository.root().resolve("docs/benchmarks.md"),
+                        Repository.root().resolve("docs/internals/benchmarks.md"),
                         Failover.INTRODUCTION,
                         Failover.SECTIONS)
                 .replace(part, text);

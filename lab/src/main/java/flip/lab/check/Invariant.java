@@ -10,8 +10,8 @@ import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 
 /**
- * Checker of one invariant of docs/design.md. It hears of each event when that happens, and throws
- * a {@link Violation} as soon as the invariant is broken.
+ * Checker of one invariant of docs/internals/design.md. It hears of each event when that happens,
+ * and throws a {@link Violation} as soon as the invariant is broken.
  */
 public interface Invariant {
     /** A process starts on that server. */

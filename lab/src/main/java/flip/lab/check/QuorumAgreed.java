@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * I5: Q voters of its generation agreed to each change, by the rules of docs/design.md,
+ * I5: Q voters of its generation agreed to each change, by the rules of docs/internals/design.md,
  * "Agreement". Q voters accepted each chosen view, and passed the check of R5 at that moment. Lease
  * grants are counted as the network saw them. So a voter that forgot its own is found out.
  */

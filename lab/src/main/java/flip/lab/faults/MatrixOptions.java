@@ -42,7 +42,7 @@ record MatrixOptions(
               --at-a-time  so many cells beside each other (1), each on hosts of its own; they are
                         only as quiet as the machine is large, and the page says so. Those with
                         limits of tens of ms, and those that load the machine, are measured alone
-              --out     the page; docs/faults.md when not given, or lab/target/faults.md for a trial:
+              --out     the page; docs/internals/faults.md when not given, or lab/target/faults.md for a trial:
                         with --runs, --only or --quick
             exit codes: 0 no violation, 1 a violation, 2 wrong usage or no means to measure
             """;
@@ -106,7 +106,8 @@ record MatrixOptions(
 
     /** Usual place of the page. A trial does not go to the documents. */
     private static Path usualPlace(boolean isTrial) {
-        return Repository.root().resolve(isTrial ? "lab/target/faults.md" : "docs/faults.md");
+        return Repository.root()
+                .resolve(isTrial ? "lab/target/faults.md" : "docs/internals/faults.md");
     }
 
     private static String known(String name) {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Driver of one host, and what its agent does about it (docs/driver.md). The driver's process
- * outlives the agent. It releases what it holds when its input closes, or a lease ends. If all of
- * that succeeds, it sends the last will. Then it is started again.
+ * Driver of one host, and what its agent does about it (docs/reference/driver.md). The driver's
+ * process outlives the agent. It releases what it holds when its input closes, or a lease ends. If
+ * all of that succeeds, it sends the last will. Then it is started again.
  */
 final class Driver {
     private static final long RESTART_NANOS = 50_000_000;

@@ -184,7 +184,9 @@ final class Operator {
         cluster.turnOn(one);
     }
 
-    /** Gives a server without a disk a file with the present voters, as docs/changes.md asks. */
+    /**
+     * Gives a server without a disk a file with the present voters, as docs/guides/changes.md asks.
+     */
     void renewFile(SimHost host) {
         Layout now = cluster.layout();
         if (now.has(host.id())

@@ -17,7 +17,7 @@ class OptionsTest {
         assertThat(options.wants(new CrashPart(1))).isTrue();
         assertThat(options.wantsContender("flip")).isTrue();
         assertThat(options.idle()).isEqualTo(Duration.ofMinutes(10));
-        assertThat(options.out()).endsWithRaw(Path.of("docs/benchmarks.md"));
+        assertThat(options.out()).endsWithRaw(Path.of("docs/internals/benchmarks.md"));
     }
 
     @Test
@@ -26,7 +26,7 @@ class OptionsTest {
 
         assertThat(options.wants(new CrashPart(1))).isFalse();
         assertThat(options.wants(new PlannedPart(1))).isTrue();
-        assertThat(options.out()).endsWithRaw(Path.of("docs/benchmarks.md"));
+        assertThat(options.out()).endsWithRaw(Path.of("docs/internals/benchmarks.md"));
     }
 
     @ParameterizedTest

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The everyday commands of docs/changes.md, on real addresses. */
+/** The everyday commands of docs/guides/changes.md, on real addresses. */
 @NeedsNamespaces
 class EverydayTest {
     private static final String THIRD = "192.168.0.3";

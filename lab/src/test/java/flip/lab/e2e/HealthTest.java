@@ -229,7 +229,7 @@ class HealthTest {
     void theExamplePluginIsBuiltAsDocumentedAndKeepsDataAway() throws IOException {
         scene.documented(Timings.DOCUMENTED).with("ip", "{'health': [{'plugin': 'free_space'}]}");
         build(
-                Files.readString(Repository.root().resolve("docs/plugins.md"))
+                Files.readString(Repository.root().resolve("docs/reference/plugins.md"))
                         .split("```(sh)?", 3)[1]);
 
         Daemon fit = scene.agents().start("flip");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Statements of docs/security.md, on real agents. */
+/** Statements of docs/reference/security.md, on real agents. */
 @NeedsNamespaces
 class SecurityTest {
     @RegisterExtension private final Scene scene = new Scene();

@@ -18,7 +18,7 @@ class MatrixOptionsTest {
         assertThat(Cells.all(options.scale())).allMatch(options::wants);
         assertThat(options.runsOf(crash)).isEqualTo(20);
         assertThat(options.setups()).containsExactly(Setup.values());
-        assertThat(options.out()).endsWithRaw(Path.of("docs/faults.md"));
+        assertThat(options.out()).endsWithRaw(Path.of("docs/internals/faults.md"));
     }
 
     @Test
@@ -29,7 +29,7 @@ class MatrixOptionsTest {
         assertThat(options.seed()).hasValue(-7);
         assertThat(options.atATime()).isEqualTo(1);
         assertThat(options.resume()).isTrue();
-        assertThat(options.out()).endsWithRaw(Path.of("docs/faults.md"));
+        assertThat(options.out()).endsWithRaw(Path.of("docs/internals/faults.md"));
     }
 
     @ParameterizedTest

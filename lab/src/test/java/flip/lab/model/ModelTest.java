@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Visits every state of small instances of the model, with all rules and without each single one.
  */
 class ModelTest {
-    private static final Path MODEL = Repository.root().resolve("docs/model");
+    private static final Path MODEL = Repository.root().resolve("docs/internals/model");
 
     @TempDir private Path folder;
 

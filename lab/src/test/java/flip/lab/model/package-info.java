@@ -1,4 +1,4 @@
-/** Checks of the model in docs/model, by TLC. */
+/** Checks of the model in docs/internals/model, by TLC. */
 @NullMarked
 package flip.lab.model;
 

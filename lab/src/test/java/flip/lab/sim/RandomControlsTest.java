@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Controls with random runs (docs/design.md, "The rules"). Without the rule, an invariant breaks
- * within a number of seeds. With it, the same seeds pass.
+ * Controls with random runs (docs/internals/design.md, "The rules"). Without the rule, an invariant
+ * breaks within a number of seeds. With it, the same seeds pass.
  */
 class RandomControlsTest {
     static final Swarm SMALL =

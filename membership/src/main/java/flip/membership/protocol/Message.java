@@ -19,7 +19,8 @@ public record Message(Header header, Body body) {
     /** Content of a message beyond its header. */
     public sealed interface Body {}
 
-    // Probing (SWIM §3.1; docs/design.md, "Probing") and leases (docs/design.md, "Leases").
+    // Probing (SWIM §3.1; docs/internals/design.md, "Probing") and leases
+    // (docs/internals/design.md, "Leases").
 
     /** Asks whether the receiver answers, and for its lease grant. */
     public record Ping() implements Body {}
@@ -49,7 +50,7 @@ public record Message(Header header, Body body) {
         }
     }
 
-    // Agreement (CASPaxos; docs/design.md, "Agreement").
+    // Agreement (CASPaxos; docs/internals/design.md, "Agreement").
 
     /** Step 1 of a round: asks a voter to promise the ballot, and to vote on the changes. */
     public record Prepare(Round round, ImmutableList<Change> changes) implements Body {
@@ -123,14 +124,15 @@ public record Message(Header header, Body body) {
      * Tells which neighbours and TCP clients the sender knows, so that the next owner of an address
      * can tell them.
      *
-     * @param text a line of the address watch (docs/watch.md)
+     * @param text a line of the address watch (docs/reference/watch.md)
      */
     public record Contacts(String text) implements Body {
         /** Longest text in bytes. It fits into one datagram. */
         public static final int LONGEST = 1000;
     }
 
-    // Keys (docs/design.md, "Keys"). The agent handles these itself, so no dump has a key.
+    // Keys (docs/internals/design.md, "Keys"). The agent handles these itself, so no dump has a
+    // key.
 
     /** Asks for the keys of the receiver. The answer repeats the random number. */
     public record KeysWanted(long nonce) implements Body {}
@@ -146,7 +148,7 @@ public record Message(Header header, Body body) {
         }
     }
 
-    // Recovery by an operator (docs/design.md, "When the quorum is lost").
+    // Recovery by an operator (docs/internals/design.md, "When the quorum is lost").
 
     /**
      * Asks a voter whether it agrees to a recovery order. After all have agreed, the same message
@@ -172,7 +174,7 @@ public record Message(Header header, Body body) {
         public static final int LONGEST_REFUSAL = 512;
     }
 
-    // Last will (docs/design.md, "The last will").
+    // Last will (docs/internals/design.md, "The last will").
 
     /**
      * Tells that the sender is gone and holds nothing. A resident driver sends it for its agent.

@@ -166,7 +166,7 @@ public record View(
 
     /**
      * Number of grants that make a lease: N - Q + 1. Any set of so many voters has a member in
-     * every quorum (docs/design.md, "Leases").
+     * every quorum (docs/internals/design.md, "Leases").
      */
     public int grantsForLease() {
         return countVoters() - quorum + 1;

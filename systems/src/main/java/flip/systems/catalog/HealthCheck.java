@@ -6,7 +6,7 @@ import flip.membership.protocol.Fitness;
 import java.time.Duration;
 
 /**
- * Check whether a server may have the data of a system (docs/health.md).
+ * Check whether a server may have the data of a system (docs/guides/health.md).
  *
  * @param words what is checked: one word, or a program with its arguments
  * @param exists whether a file must be there, or must not

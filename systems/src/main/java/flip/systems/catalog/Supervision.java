@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks, job and hooks of a system (docs/health.md).
+ * Checks, job and hooks of a system (docs/guides/health.md).
  *
  * @param releasesWhenAllFail whether an unfit server holds nothing even if no other one is fit
  * @param failback time for which a server must be back before data return to it; zero for at once,

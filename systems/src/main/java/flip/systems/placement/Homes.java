@@ -27,8 +27,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Deals each group a home and its stand-ins, for a new document (docs/changes.md, "What moves
- * when"). A later document keeps every home that it can. Only the author of a document runs this.
+ * Deals each group a home and its stand-ins, for a new document (docs/guides/changes.md, "What
+ * moves when"). A later document keeps every home that it can. Only the author of a document runs
+ * this.
  */
 final class Homes {
     /** A home and two stand-ins. So the groups of two lost servers are dealt by load. */

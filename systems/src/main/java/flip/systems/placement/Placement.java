@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Placement of the groups of one system (docs/configuration.md). It depends only on the system and
- * the view. So every server computes the same result, and nobody has to send it.
+ * Placement of the groups of one system (docs/reference/configuration.md). It depends only on the
+ * system and the view. So every server computes the same result, and nobody has to send it.
  *
  * <p>The document gives each group an order of servers: the one that it was moved to, its home, its
  * stand-ins, and then all others. The first that may have the group gets it. So a server that goes

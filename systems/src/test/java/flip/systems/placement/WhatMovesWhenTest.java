@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The table "What moves when" of docs/changes.md, each row for a thousand random clusters. */
+/**
+ * The table "What moves when" of docs/guides/changes.md, each row for a thousand random clusters.
+ */
 class WhatMovesWhenTest {
     private static final int SEEDS = 1_000;
 

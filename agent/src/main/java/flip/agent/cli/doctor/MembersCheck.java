@@ -45,7 +45,7 @@ final class MembersCheck {
         if (agent.isEmpty()) {
             findings.add(port(port));
         }
-        // The kernel reserves such a port on one interface only (docs/attacks.md, U18).
+        // The kernel reserves such a port on one interface only (docs/internals/attacks.md, U18).
         if (port >= FIRST_USER_PORT && LINK_LOCAL.matcher(settings.bindHost()).lookingAt()) {
             findings.add(
                     Finding.warn(
@@ -66,7 +66,7 @@ final class MembersCheck {
         return findings;
     }
 
-    /** An empty data_dir leaves only the voters of the file (docs/attacks.md, M17). */
+    /** An empty data_dir leaves only the voters of the file (docs/internals/attacks.md, M17). */
     private Optional<Finding> missingVoters(StatusReport report) {
         List<String> listed =
                 settings.catalog().configuration().roster().voters().stream()
@@ -88,7 +88,10 @@ final class MembersCheck {
                         "run `flip config --save`"));
     }
 
-    /** The other server keeps room only for packets from {@code ip} (docs/attacks.md, S10). */
+    /**
+     * The other server keeps room only for packets from {@code ip} (docs/internals/attacks.md,
+     * S10).
+     */
     private Optional<Finding> source(Server self, Server other) {
         try (DatagramSocket socket = new DatagramSocket(null)) {
             List<InetAddress> own = HostNames.SYSTEM.lookUp(self.host());

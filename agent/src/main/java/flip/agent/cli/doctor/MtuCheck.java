@@ -3,7 +3,10 @@ package flip.agent.cli.doctor;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Checks whether forged ICMP can make the kernel split flip's datagrams (docs/attacks.md, S15). */
+/**
+ * Checks whether forged ICMP can make the kernel split flip's datagrams (docs/internals/attacks.md,
+ * S15).
+ */
 final class MtuCheck {
     private static final Path SETTING = Path.of("/proc/sys/net/ipv4/route/min_pmtu");
 

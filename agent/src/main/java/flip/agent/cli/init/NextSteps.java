@@ -48,7 +48,7 @@ final class NextSteps {
         }
         return lines.add(
                         "If a server has such an address already, name it in `prefer` first"
-                                + " (docs/operating.md).",
+                                + " (docs/guides/operating.md).",
                         "On each server, open port "
                                 + cluster.port()
                                 + " for UDP and TCP, and start the agent if the host is ready:",

@@ -48,7 +48,9 @@ final class KeepalivedFile {
                     .put(
                             "include.*|[@$~].*",
                             "this is not expanded; write its result into the file, and import again")
-                    .put(".*", "it is left out; look for a counterpart in docs/configuration.md")
+                    .put(
+                            ".*",
+                            "it is left out; look for a counterpart in docs/reference/configuration.md")
                     .buildOrThrow();
 
     private KeepalivedFile() {}

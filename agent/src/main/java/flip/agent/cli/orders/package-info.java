@@ -1,4 +1,4 @@
-/** Commands that change a running cluster, or explain it (docs/changes.md). */
+/** Commands that change a running cluster, or explain it (docs/guides/changes.md). */
 @NullMarked
 package flip.agent.cli.orders;
 
