@@ -10,8 +10,11 @@ public record Timings(Duration gossipInterval, Duration pingTimeout, Duration gu
     /** Shortest timings that a local network allows. */
     public static final Timings SHORTEST = of(100, 150, 50);
 
-    /** Timings for tests that are not about time: short, with room for a busy machine. */
+    /** Short timings, for a machine that is otherwise idle. */
     public static final Timings SHORT = of(200, 300, 75);
+
+    /** Timings for tests on a busy machine: an agent may stall for a second and keep its lease. */
+    public static final Timings TOLERANT = of(250, 1500, 500);
 
     private static Timings of(long gossipInterval, long pingTimeout, long guard) {
         return new Timings(

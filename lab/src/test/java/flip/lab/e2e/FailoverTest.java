@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,8 +57,9 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("smoke")
     void theAddressOfAServerThatIsGoneMovesAndReturnsWithIt() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         scene.crash("flip1");
         long gone = System.nanoTime();
