@@ -19,6 +19,9 @@ public final class Daemon {
     public static final int TERM = 15;
     public static final int STOP = 19;
     public static final int CONTINUE = 18;
+    /** Also resets the signals: under nohup, a program would inherit that SIGHUP is ignored. */
+    static final List<String> NEW_SESSION = List.of("setsid", "env", "--default-signal");
+
     private static final Duration LOOK_PERIOD = Duration.ofMillis(10);
 
     private final Process process;
@@ -36,7 +39,7 @@ public final class Daemon {
     /** Starts a program on a host; what it prints is appended to the file. */
     public static Daemon start(
             Host host, List<String> command, Map<String, String> environment, Path log) {
-        List<String> words = new ArrayList<>(List.of("setsid"));
+        List<String> words = new ArrayList<>(NEW_SESSION);
         words.addAll(host.namespace().inside(command));
         ProcessBuilder builder =
                 new ProcessBuilder(words)

@@ -51,7 +51,7 @@ final class SpokenDriver implements AutoCloseable {
 
     private static SpokenDriver start(
             Host host, List<String> program, Map<String, String> environment) {
-        List<String> words = new ArrayList<>(List.of("setsid"));
+        List<String> words = new ArrayList<>(Daemon.NEW_SESSION);
         words.addAll(host.namespace().inside(program));
         ProcessBuilder builder =
                 new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT);
