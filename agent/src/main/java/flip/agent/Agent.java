@@ -137,10 +137,7 @@ final class Agent {
         // nobody may release the data.
         try (StateFile file = openDataDir();
                 DriverRegistry drivers =
-                        new DriverRegistry(
-                                programs.folders(),
-                                settings.dataDir(),
-                                DriverRegistry.HELLO_LIMIT);
+                        new DriverRegistry(programs.folders(), settings.dataDir());
                 AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir());
                 hooks;
                 Upkeep upkeep = desk.upkeep();

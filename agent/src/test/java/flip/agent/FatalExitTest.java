@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -44,12 +43,10 @@ class FatalExitTest {
                 (file, heading) ->
                         assertThatCode(() -> never.await(1, TimeUnit.HOURS))
                                 .doesNotThrowAnyException();
-        long before = System.nanoTime();
 
         breakage(folder, hangs, Optional.empty()).accept(new AssertionError("I4: why"));
 
         assertThat(halted).isDone();
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(20));
         never.countDown();
     }
 

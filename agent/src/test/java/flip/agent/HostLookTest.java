@@ -88,8 +88,7 @@ class HostLookTest {
     void aHostWithoutAddressesGoesOnLooking() {
         Catalog catalog = catalog("ip_driver", "10.0.0.2", "");
         CompletableFuture<HostLook.Found> found = new CompletableFuture<>();
-        DriverRegistry drivers =
-                new DriverRegistry(new ScriptFolders(List.of()), folder, Duration.ofSeconds(1));
+        DriverRegistry drivers = new DriverRegistry(new ScriptFolders(List.of()), folder);
 
         try (HostLook look =
                 new HostLook(

@@ -113,10 +113,7 @@ final class OneNode {
         try (StateFile file = StateFile.open(folder.resolve("data"));
                 ScriptRunner runner = new ScriptRunner(scripts);
                 DriverRegistry drivers =
-                        new DriverRegistry(
-                                new ScriptFolders(List.of(folder)),
-                                folder,
-                                DriverRegistry.HELLO_LIMIT);
+                        new DriverRegistry(new ScriptFolders(List.of(folder)), folder);
                 AddressWatch watch = new AddressWatch(new ScriptFolders(List.of(folder)), folder)) {
             Plugins plugins = Plugins.load(settings.pluginsDir());
             NodeServices nodeServices =

@@ -141,10 +141,7 @@ final class ReleaseCommand implements Callable<Integer> {
                         .folders();
         try (ScriptRunner runner = new ScriptRunner(folders);
                 DriverRegistry drivers =
-                        new DriverRegistry(
-                                folders,
-                                left.releaseTarget().dataDir(),
-                                DriverRegistry.HELLO_LIMIT);
+                        new DriverRegistry(folders, left.releaseTarget().dataDir());
                 ReleaseRuns releaseRuns = new ReleaseRuns(runner, drivers, left)) {
             Map<String, CompletableFuture<Optional<String>>> runs =
                     releaseRuns.start(named -> line -> err.println(named + ": " + line));

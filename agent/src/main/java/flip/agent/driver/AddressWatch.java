@@ -27,7 +27,6 @@ public final class AddressWatch implements AutoCloseable {
     private static final String NAME = "ip_watch";
 
     private static final String NO_NEIGHBOURS = "neighbours";
-    private static final Duration HELLO_LIMIT = Duration.ofSeconds(5);
 
     /** Longest pause between two looks whether the watch answers. */
     private static final Duration LOOK = Duration.ofSeconds(5);
@@ -44,6 +43,7 @@ public final class AddressWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("flip.watch");
 
     private final Duration look;
+    private final Duration answerTimeout;
     private final ProcessThreads threads = new ProcessThreads("flip-watch");
     private final Supervisor<Protocol> supervisor;
 
@@ -81,12 +81,14 @@ public final class AddressWatch implements AutoCloseable {
      * @param folder in which it runs
      */
     public AddressWatch(ScriptFolders folders, Path folder) {
-        this(new DriverStarter(NAME, folders, folder)::startUnlocked, LOOK);
+        this(new DriverStarter(NAME, folders, folder)::startUnlocked, LOOK, ANSWER_LIMIT);
     }
 
-    AddressWatch(Callable<DriverProcess> starter, Duration look) {
+    AddressWatch(Callable<DriverProcess> starter, Duration look, Duration answerTimeout) {
         this.look = look;
-        supervisor = new Supervisor<>(NAME, new Protocol(), starter, HELLO_LIMIT, threads);
+        this.answerTimeout = answerTimeout;
+        supervisor =
+                new Supervisor<>(NAME, new Protocol(), starter, DriverTimeouts.DEFAULT, threads);
     }
 
     private void change(Runnable verb) {
@@ -325,7 +327,7 @@ public final class AddressWatch implements AutoCloseable {
                     orders.add(new Order.Replace("does not answer", true));
                 }
                 tell("echo");
-                giveUp(nowNanos - ANSWER_LIMIT.toNanos());
+                giveUp(nowNanos - answerTimeout.toNanos());
             }
             List<Order> due = List.copyOf(orders);
             orders.clear();

@@ -17,8 +17,6 @@ import org.slf4j.LoggerFactory;
  * the next process, which is ready only when the former one and its children are gone (I3).
  */
 final class Driver implements ResidentProgram {
-    /** Time limit for the first answer to {@code clock}, and for giving a last will back. */
-    static final Duration PROMPT_LIMIT = Duration.ofSeconds(5);
 
     /**
      * Longest pause before the next question for the clock, while something is held. With the
@@ -33,6 +31,7 @@ final class Driver implements ResidentProgram {
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final String name;
+    private final Duration replyTimeout;
     private final List<Order> orders = new ArrayList<>();
     private final DriverRequests requests = new DriverRequests();
     private final DriverHoldings held = new DriverHoldings();
@@ -42,7 +41,7 @@ final class Driver implements ResidentProgram {
     /** Whether a configuration names this driver. Empty until the first call of {@link #want}. */
     private Optional<Boolean> wanted = Optional.empty();
 
-    private Duration answerLimit = PROMPT_LIMIT;
+    private Duration answerLimit;
 
     /** Line that tells the guard. Only the driver of jobs has one. */
     private Optional<String> guardLine = Optional.empty();
@@ -65,11 +64,14 @@ final class Driver implements ResidentProgram {
      */
     private Optional<Long> nextClockNanos = Optional.empty();
 
-    Driver(String name) {
+    Driver(String name, Duration replyTimeout) {
+        this.replyTimeout = replyTimeout;
+        answerLimit = replyTimeout;
         this.name = name;
         will =
                 new DriverLastWill(
                         name,
+                        replyTimeout,
                         request -> tell(requests.send(request, System.nanoTime())),
                         fault -> orders.add(new Order.Replace(fault, false)));
     }
@@ -152,7 +154,7 @@ final class Driver implements ResidentProgram {
     public void greeted(String words, long nowNanos) {
         leases.begin();
         will.begins(words);
-        askForClock(AnswerLimit.prompt(PROMPT_LIMIT, false, nowNanos), nowNanos);
+        askForClock(AnswerLimit.prompt(replyTimeout, false, nowNanos), nowNanos);
     }
 
     private void askForClock(AnswerLimit limit, long nowNanos) {

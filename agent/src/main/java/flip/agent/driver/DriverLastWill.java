@@ -1,6 +1,7 @@
 package flip.agent.driver;
 
 import flip.systems.Event;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,6 +20,7 @@ final class DriverLastWill {
     private static final Logger log = LoggerFactory.getLogger("flip.will");
 
     private final String driver;
+    private final Duration replyTimeout;
     private final Consumer<DriverRequest> asks;
     private final Consumer<String> replaces;
     private Consumer<Event> node = event -> {};
@@ -55,8 +57,13 @@ final class DriverLastWill {
      * @param asks sends a request to the process
      * @param replaces called with the reason to replace the process
      */
-    DriverLastWill(String driver, Consumer<DriverRequest> asks, Consumer<String> replaces) {
+    DriverLastWill(
+            String driver,
+            Duration replyTimeout,
+            Consumer<DriverRequest> asks,
+            Consumer<String> replaces) {
         this.driver = driver;
+        this.replyTimeout = replyTimeout;
         this.asks = asks;
         this.replaces = replaces;
     }
@@ -172,7 +179,7 @@ final class DriverLastWill {
         next = Optional.empty();
         if (isAddressed()) {
             DriverRequest request = DriverRequest.of("nowill", this::takeBackAnswered);
-            request.limits().add(AnswerLimit.prompt(Driver.PROMPT_LIMIT, false, System.nanoTime()));
+            request.limits().add(AnswerLimit.prompt(replyTimeout, false, System.nanoTime()));
             asks.accept(request);
         }
     }

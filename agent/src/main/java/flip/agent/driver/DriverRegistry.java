@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
 
 /** The resident drivers of one agent, by name. */
 public final class DriverRegistry implements AutoCloseable {
-    /** Time limit from the start of a driver to its hello. */
-    public static final Duration HELLO_LIMIT = Duration.ofSeconds(5);
 
     /** Time for the release of everything when the agent ends without a release before. */
     private static final Duration END_LIMIT = Duration.ofSeconds(5);
@@ -32,7 +30,7 @@ public final class DriverRegistry implements AutoCloseable {
 
     private final ScriptFolders folders;
     private final Path dataDir;
-    private final Duration helloLimit;
+    private final DriverTimeouts timeouts;
     private final ProcessThreads threads = new ProcessThreads("flip-drivers");
 
     // The fields below are guarded by this.
@@ -55,10 +53,14 @@ public final class DriverRegistry implements AutoCloseable {
      * @param folders folders in which drivers are searched, like scripts
      * @param dataDir folder of the lock files
      */
-    public DriverRegistry(ScriptFolders folders, Path dataDir, Duration helloLimit) {
+    public DriverRegistry(ScriptFolders folders, Path dataDir) {
+        this(folders, dataDir, DriverTimeouts.DEFAULT);
+    }
+
+    DriverRegistry(ScriptFolders folders, Path dataDir, DriverTimeouts timeouts) {
         this.folders = folders;
         this.dataDir = dataDir;
-        this.helloLimit = helloLimit;
+        this.timeouts = timeouts;
     }
 
     /**
@@ -175,14 +177,14 @@ public final class DriverRegistry implements AutoCloseable {
     }
 
     private Supervisor<Driver> made(String name) {
-        Driver driver = new Driver(name);
+        Driver driver = new Driver(name, timeouts.reply());
         driver.node(node);
         Supervisor<Driver> made =
                 new Supervisor<>(
                         "driver " + name,
                         driver,
                         new DriverStarter(name, folders, dataDir)::startDriver,
-                        helloLimit,
+                        timeouts,
                         threads);
         wish.ifPresent(it -> it.tell(name, made));
         return made;

@@ -49,7 +49,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
     private final String name;
     private final P program;
     private final Callable<DriverProcess> starter;
-    private final Duration helloLimit;
+    private final DriverTimeouts timeouts;
     private final ProcessThreads threads;
     private final Deadline nextStep;
     private final DriverLog output;
@@ -97,20 +97,19 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
      *
      * @param name name of the program, for sentences
      * @param starter tries to start a process; it may be slow, and has a thread of its own
-     * @param helloLimit time limit from the start of a process to its hello
      */
     Supervisor(
             String name,
             P program,
             Callable<DriverProcess> starter,
-            Duration helloLimit,
+            DriverTimeouts timeouts,
             ProcessThreads threads) {
         this.name = name;
         this.program = program;
         this.starter = starter;
         this.threads = threads;
         output = new DriverLog(name);
-        this.helloLimit = helloLimit;
+        this.timeouts = timeouts;
         nextStep = new Deadline(threads, this::step);
     }
 
@@ -159,7 +158,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
                                     ? "%s has not said hello within %d ms: see whether it is one"
                                     : "%s waited for its former process, and has said nothing for"
                                             + " %d ms")
-                            .formatted(name, (waits == 0 ? 1 : 2) * helloLimit.toMillis()),
+                            .formatted(name, (waits == 0 ? 1 : 2) * timeouts.hello().toMillis()),
                     false);
         }
         program.due(now, trouble).forEach(order -> carryOut(order, now));
@@ -221,7 +220,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
             kill();
         } else {
             Future<?> unused =
-                    threads.after(DriverProcess.GRACE, () -> which.ifPresent(DriverProcess::kill));
+                    threads.after(timeouts.exit(), () -> which.ifPresent(DriverProcess::kill));
         }
     }
 
@@ -301,7 +300,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
         phase = Phase.STARTING;
         trouble = name + " has not said hello";
         waits = 0;
-        helloNanos = System.nanoTime() + helloLimit.toNanos();
+        helloNanos = System.nanoTime() + timeouts.hello().toNanos();
         step();
     }
 
@@ -346,7 +345,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
     }
 
     private void waits(DriverProcess from, long former, long now) {
-        helloNanos = now + 2 * helloLimit.toNanos(); // Each such line may be a little late.
+        helloNanos = now + 2 * timeouts.hello().toNanos(); // Each such line may be a little late.
         trouble =
                 "%s waits for its former process %d, which has the lock %s: kill -9 it if it hangs"
                         .formatted(name, former, from.lock().map(Path::toString).orElse(""));

@@ -160,22 +160,13 @@ class AddressWatchTest {
     void aHungWatchIsRestarted() throws IOException {
         runs();
 
-        fake.with("mute", "");
+        fake.with("held", "").with("mute", "");
 
         await().atMost(PATIENCE).until(() -> fake.pids().size() > 1);
-        // The trouble lasts until the next process says hello, which takes some milliseconds.
-        await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(1))
-                .until(
-                        () ->
-                                fake.watch
-                                        .trouble()
-                                        .filter(
-                                                each ->
-                                                        each.endsWith(
-                                                                " does not answer, and is ended"))
-                                        .isPresent());
+        assertThat(fake.watch.trouble().orElseThrow()).endsWith(" does not answer, and is ended");
+
         fake.without("mute");
+        fake.without("held");
         fake.awaitHeard(lines -> lines.size() > 1);
         await().atMost(PATIENCE).until(() -> fake.watch.trouble().equals(Optional.empty()));
     }
@@ -184,7 +175,8 @@ class AddressWatchTest {
     void aWatchThatAnswersIsNotRestarted() {
         runs();
 
-        await().atMost(PATIENCE).until(() -> fake.echoes() > 15);
+        // A silent watch is replaced after two of them.
+        await().atMost(PATIENCE).until(() -> fake.echoes() > 4);
 
         assertThat(fake.pids()).hasSize(1);
         assertThat(fake.watch.trouble()).isEmpty();

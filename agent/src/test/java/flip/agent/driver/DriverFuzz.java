@@ -198,12 +198,12 @@ public final class DriverFuzz {
         Supervisor<Driver> driver =
                 new Supervisor<>(
                         NAME,
-                        new Driver(NAME),
+                        new Driver(NAME, LONG),
                         () -> {
                             await(allAsked);
                             return new DriverProcess(process, Optional.of(Path.of("lock")));
                         },
-                        LONG,
+                        new DriverTimeouts(LONG, LONG, DriverProcess.GRACE),
                         threads);
         long now = System.nanoTime();
         driver.tell(it -> it.renew(SYSTEM, now + LONG.toNanos(), now));
@@ -231,7 +231,7 @@ public final class DriverFuzz {
                     await(allAsked);
                     return new DriverProcess(process, Optional.empty());
                 };
-        try (AddressWatch watch = new AddressWatch(starter, LONG)) {
+        try (AddressWatch watch = new AddressWatch(starter, LONG, LONG)) {
             watch.tells(Limits::tell);
             watch.want(true);
             watch.watch(SYSTEM, "a", "{}");

@@ -29,13 +29,21 @@ class DriverLastWillTest {
     private static final Event ENDED = new Event.DriverEnded(NAME);
     private static final Event TAKEN_BACK = new Event.WillTakenBack(NAME);
 
+    /** Shorter than a nap of the fake driver. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofMillis(1500);
+
     @TempDir private Path folder = Path.of("");
     private FakeDriver fake;
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
     @BeforeEach
     void make() throws IOException {
-        fake = new FakeDriver(folder, PATIENCE).with("words", "will");
+        fake =
+                new FakeDriver(
+                                folder,
+                                new DriverTimeouts(
+                                        PATIENCE, REPLY_TIMEOUT, FakeDriver.EXIT_TIMEOUT))
+                        .with("words", "will");
         fake.drivers.tell(events::add);
         fake.lease("ip", Duration.ofHours(1));
     }

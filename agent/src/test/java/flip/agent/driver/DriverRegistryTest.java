@@ -146,8 +146,7 @@ class DriverRegistryTest {
                             }
                             return true;
                         });
-        try (DriverRegistry drivers =
-                new DriverRegistry(folders, folder.resolve("data"), PATIENCE)) {
+        try (DriverRegistry drivers = new DriverRegistry(folders, folder.resolve("data"))) {
             CompletableFuture<RunOutcome> first = new CompletableFuture<>();
             drivers.run(fake.asked(DOWN, "ip", "1", PATIENCE), first::complete, lost -> {});
             assertThat(FakeDriver.reason(FakeDriver.ended(first)))

@@ -21,7 +21,7 @@ class DriverTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Order HANGS = new Order.Replace("does not answer within 250 ms", true);
 
-    private final Driver driver = new Driver("fake");
+    private final Driver driver = new Driver("fake", DriverTimeouts.DEFAULT.reply());
     private final List<String> told = new ArrayList<>();
     private long now = System.nanoTime();
 

@@ -47,7 +47,7 @@ public final class FakeDriver implements AutoCloseable {
                     read -r up idle </proc/uptime; echo "$id ok ${up%.*}${up#*.}0" ;;
                 'alive hangs') while :; do sleep 1; done ;;
                 'alive held') while [ ! -e "$here/go" ]; do sleep 0.02; done; echo "$id ok" ;;
-                'alive naps') sleep 6; echo "$id ok" ;;
+                'alive naps') sleep 2; echo "$id ok" ;;
                 'alive dies') exit 3 ;;
                 'down sticks') [ -e "$here/stuck" ] || { : >"$here/stuck"; while :; do sleep 1; done; }; echo "$id ok" ;;
                 'alive silent') ;;
@@ -65,11 +65,12 @@ public final class FakeDriver implements AutoCloseable {
                 alive*|down*) echo "$id ok" ;;
                 esac
             done
-            [ ! -e "$here/slow" ] || sleep 3
+            [ ! -e "$here/slow" ] || sleep 2
             echo end >>"$here/heard"
             """;
 
     public static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration EXIT_TIMEOUT = Duration.ofSeconds(1);
 
     final Path folder;
     public final DriverRegistry drivers;
@@ -77,6 +78,10 @@ public final class FakeDriver implements AutoCloseable {
     private final AtomicLong ids = new AtomicLong();
 
     public FakeDriver(Path folder, Duration helloLimit) throws IOException {
+        this(folder, new DriverTimeouts(helloLimit, PATIENCE, EXIT_TIMEOUT));
+    }
+
+    FakeDriver(Path folder, DriverTimeouts timeouts) throws IOException {
         this.folder = folder;
         Path script = Files.writeString(folder.resolve(NAME), SCRIPT);
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -84,7 +89,7 @@ public final class FakeDriver implements AutoCloseable {
                 new DriverRegistry(
                         new ScriptFolders(List.of(folder)),
                         Files.createDirectories(folder.resolve("data")),
-                        helloLimit);
+                        timeouts);
     }
 
     FakeDriver with(String file, String text) throws IOException {

@@ -24,6 +24,7 @@ public final class FakeWatch implements AutoCloseable {
             here=${0%/*}
             echo $$ >>"$here/pids"
             [ ! -e "$here/broken" ] || { echo 'ip_watch: needs what is not here' >&2; exit 1; }
+            while [ -e "$here/held" ]; do sleep 0.02; done
             echo "hello $(cat "$here/version" 2>/dev/null || echo 1)"
             while read -r verb system datum config; do
                 case $verb in echo) echo >>"$here/echoes"; [ -e "$here/mute" ] || echo echo; continue ;; esac
@@ -45,6 +46,7 @@ public final class FakeWatch implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
     public final AddressWatch watch;
     final Queue<Event> told = new ConcurrentLinkedQueue<>();
@@ -56,7 +58,9 @@ public final class FakeWatch implements AutoCloseable {
         ScriptFolders folders = new ScriptFolders(List.of(folder));
         watch =
                 new AddressWatch(
-                        new DriverStarter("ip_watch", folders, folder)::startUnlocked, LOOK);
+                        new DriverStarter("ip_watch", folders, folder)::startUnlocked,
+                        LOOK,
+                        ANSWER_TIMEOUT);
         watch.tells(told::add);
     }
 

@@ -36,6 +36,13 @@ class HangingDriverTest {
         fake.close();
     }
 
+    /** From now on, a release that waits for the exit of a hung driver never succeeds. */
+    private void useEndlessExitTimeout() throws IOException {
+        fake.close();
+        fake = new FakeDriver(folder, new DriverTimeouts(PATIENCE, PATIENCE, Duration.ofHours(1)));
+        fake.lease("ip", Duration.ofHours(1));
+    }
+
     @Test
     void aDriverThatDoesNotAnswerIsKilledAndLosesItsData() {
         fake.alive("ip", "1");
@@ -79,21 +86,17 @@ class HangingDriverTest {
     }
 
     @Test
-    void theNextProcessReleasesWhenTheGraceOfAHungRunIsOver() {
+    void theNextProcessReleasesWhenTheGraceOfAHungRunIsOver() throws IOException {
+        useEndlessExitTimeout();
         fake.alive("ip", "1");
         CompletableFuture<RunOutcome> runOutcome =
                 fake.start(fake.asked(ALIVE, "ip", "hangs", Duration.ofHours(1)));
         fake.awaitHeard("alive ip hangs {\"a\":1}");
-        long cancelled = System.nanoTime();
 
         assertThat(fake.drivers.cancel(2, GRACE)).isTrue();
         assertThat(FakeDriver.reason(FakeDriver.ended(runOutcome)))
                 .isEqualTo("driver fake does not answer within 200 ms, and is ended");
         assertThat(fake.down("ip", "1")).isInstanceOf(RunOutcome.Succeeded.class);
-
-        assertThat(System.nanoTime() - cancelled)
-                .as("without the time to end by itself")
-                .isLessThan(DriverProcess.GRACE.toNanos());
     }
 
     /** I3: there is a guard for it, and not the time that a driver usually has. */
@@ -144,28 +147,26 @@ class HangingDriverTest {
     }
 
     @Test
-    void anUrgentReleaseDoesNotWaitForASlowExit() {
+    void anUrgentReleaseDoesNotWaitForASlowExit() throws IOException {
+        useEndlessExitTimeout();
         fake.alive("ip", "1");
         FakeDriver.ended(fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)));
-        long begin = System.nanoTime();
 
         CompletableFuture<RunOutcome> down =
                 fake.start(fake.asked(DOWN, "ip", "1", PATIENCE, Duration.ofSeconds(10)));
 
         assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
-        assertThat(System.nanoTime() - begin).isLessThan(DriverProcess.GRACE.toNanos());
     }
 
     @Test
-    void aReleaseThatBecomesUrgentDoesNotWaitForASlowExit() {
+    void aReleaseThatBecomesUrgentDoesNotWaitForASlowExit() throws IOException {
+        useEndlessExitTimeout();
         fake.alive("ip", "1");
         FakeDriver.ended(fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)));
         CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", "1", PATIENCE));
-        long begin = System.nanoTime();
 
         fake.drivers.hurry(3, Duration.ofSeconds(10));
 
         assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
-        assertThat(System.nanoTime() - begin).isLessThan(DriverProcess.GRACE.toNanos() * 3 / 4);
     }
 }

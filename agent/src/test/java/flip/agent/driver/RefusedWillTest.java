@@ -26,7 +26,8 @@ class RefusedWillTest {
     private final Queue<String> logged = new ConcurrentLinkedQueue<>();
     private final List<DriverRequest> asked = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
-    private final DriverLastWill will = new DriverLastWill(NAME, asked::add, fault -> {});
+    private final DriverLastWill will =
+            new DriverLastWill(NAME, DriverTimeouts.DEFAULT.reply(), asked::add, fault -> {});
     private final Handler handler =
             new Handler() {
                 @Override
