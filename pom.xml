@@ -35,6 +35,15 @@
     <!-- One argument of javac; the profile "fast" puts a harmless one in its place. -->
     <error.prone.argument>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
     <surefire.forkedProcessTimeoutInSeconds>5400</surefire.forkedProcessTimeoutInSeconds>
+
+    <!-- The JUnit tags of bin/test. The profiles "all" and "long" select the other tiers. -->
+    <excludedGroups>slow,long</excludedGroups>
+    <e2e.groups>smoke</e2e.groups>
+    <unit.forkCount>1C</unit.forkCount>
+    <!-- Most tests end before the optimizing compiler has paid for itself. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- The profile "coverage" fills this in. -->
+    <jacoco.agent/>
   </properties>
 
   <dependencyManagement>
@@ -287,7 +296,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-Xmx768m --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{jacoco.agent} ${test.jit} -XX:+UseSerialGC -Xmx768m --enable-native-access=ALL-UNNAMED</argLine>
           <systemPropertyVariables>
             <flip.repository>${maven.multiModuleProjectDirectory}</flip.repository>
           </systemPropertyVariables>
@@ -299,11 +308,65 @@
             </configurationParameters>
           </properties>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <forkCount>${unit.forkCount}</forkCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- bin/test with every end-to-end test and every control. -->
+      <id>all</id>
+      <properties>
+        <excludedGroups>long</excludedGroups>
+        <e2e.groups>e2e</e2e.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the searches: TLC and fresh seeds. -->
+      <id>long</id>
+      <properties>
+        <groups>long</groups>
+        <excludedGroups>e2e</excludedGroups>
+        <test.jit/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Each module records what its tests reach, and lab writes one report. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <executions>
+              <execution>
+                <id>record-coverage</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jacoco.agent</propertyName>
+                  <includes>
+                    <include>flip.membership.*</include>
+                    <include>flip.systems.*</include>
+                    <include>flip.agent.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- google-java-format 1.28.0 runs on these; Spotless wants a later one on 24, which does not run on 17. -->
       <id>format</id>

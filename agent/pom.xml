@@ -11,6 +11,11 @@
   <name>flip agent</name>
   <description>The only code that touches the world.</description>
 
+  <properties>
+    <!-- These tests mostly wait for processes and sockets. -->
+    <unit.forkCount>2C</unit.forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.flip</groupId>

@@ -14,15 +14,19 @@
   <dependencies>
     <dependency>
       <groupId>io.flip</groupId>
+      <artifactId>flip-membership</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.flip</groupId>
       <artifactId>flip-systems</artifactId>
     </dependency>
-    <!-- For the order of the build only: the end-to-end tests run the agent's jar and see none of its classes. -->
+    <!-- For the build order and the coverage report: the end-to-end tests run the agent's jar and see none of its classes. -->
     <dependency>
       <groupId>io.flip</groupId>
       <artifactId>flip-agent</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
-      <scope>test</scope>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -34,6 +38,10 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
     </dependency>
     <!-- System calls of the client that watches and of the benches: raw sockets, namespaces. -->
     <dependency>
@@ -56,7 +64,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>e2e</excludedGroups>
+              <excludedGroups>e2e,${excludedGroups}</excludedGroups>
             </configuration>
           </execution>
           <!-- What needs the agent's jar, once there is one. -->
@@ -67,11 +75,37 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <groups>e2e</groups>
+              <groups>${e2e.groups}</groups>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report-coverage</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+                <configuration>
+                  <title>flip</title>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,11 +11,6 @@
   <name>flip membership</name>
   <description>Who is here, and who agreed to it: pure.</description>
 
-  <properties>
-    <!-- The tests know no clock and share no file, so each processor runs some of them. -->
-    <forkCount>1C</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +41,7 @@ class FuzzTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void changedInputsDoNoHarm(Target target) throws IOException {
         List<byte[]> corpus = new ArrayList<>();
         for (Path file : target.corpus()) {

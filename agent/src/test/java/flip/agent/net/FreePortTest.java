@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** Ports for agents that start later. */
 class FreePortTest {
-    private static final InetAddress OWN = InetAddresses.forString("127.0.0.1");
+    /** An address of its own: this test binds every port, while other tests run beside it. */
+    private static final InetAddress OWN = InetAddresses.forString("127.0.0.77");
 
     @Test
     void aPortThatEitherProtocolUsesIsLeftOut() throws IOException {

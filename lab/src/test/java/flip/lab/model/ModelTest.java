@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.lab.e2e.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Visits every state of small instances of the model, with all rules and without each single one.
  */
+@Tag("long")
 class ModelTest {
     private static final Path MODEL = Repository.root().resolve("docs/internals/model");
 

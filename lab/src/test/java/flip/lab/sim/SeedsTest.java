@@ -7,25 +7,66 @@ import flip.membership.Rules;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** A day of clusters of all sizes under all faults: no invariant is violated. */
+/** Clusters of all sizes under all faults: no invariant is violated. */
 class SeedsTest {
-    private static final long SECONDS = 100_000;
-    private static final long FIRST = 1;
+    private static final int SHORT_RUN_SECONDS = 4_000;
+    private static final int FIXED_SEEDS = 100;
+    private static final int FRESH_SEEDS = 5_000;
 
     @Test
-    void noInvariantIsViolatedInAHundredThousandSeconds() throws InterruptedException {
+    void aShortSimulationViolatesNoInvariant() throws InterruptedException {
         List<Report> reports =
-                Search.run(FIRST, SECONDS, Swarm.ALL, Rules.ALL, false, SeedsTest::print);
+                Search.run(1, SHORT_RUN_SECONDS, Swarm.ALL, Rules.ALL, false, SeedsTest::print);
 
+        assertNoViolation(reports);
+        assertThat(reports.stream().map(Report::elapsed).reduce(Duration.ZERO, Duration::plus))
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(SHORT_RUN_SECONDS));
+    }
+
+    @Test
+    @Tag("slow")
+    void fixedSeedsViolateNoInvariant() {
+        List<Report> reports = run(1, FIXED_SEEDS);
+
+        assertNoViolation(reports);
+        assertAllSizesAndFaults(reports);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 80, unit = TimeUnit.MINUTES)
+    void freshSeedsViolateNoInvariant() {
+        List<Report> reports = run(new SplittableRandom().nextLong(1L << 40), FRESH_SEEDS);
+
+        assertNoViolation(reports);
+        assertAllSizesAndFaults(reports);
+    }
+
+    private static List<Report> run(long first, int count) {
+        System.out.printf("%d seeds from %d on; bin/sim --seed N replays one%n", count, first);
+        return LongStream.range(first, first + count)
+                .parallel()
+                .mapToObj(seed -> Seed.run(seed, Swarm.ALL))
+                .peek(SeedsTest::print)
+                .toList();
+    }
+
+    private static void assertNoViolation(List<Report> reports) {
         assertThat(reports.stream().filter(report -> report.violation().isPresent()))
                 .extracting(
                         report -> "bin/sim --seed " + report.seed(),
                         report -> report.violation().orElseThrow().getMessage())
                 .isEmpty();
-        assertThat(reports.stream().map(Report::elapsed).reduce(Duration.ZERO, Duration::plus))
-                .isGreaterThanOrEqualTo(Duration.ofSeconds(SECONDS));
+    }
+
+    private static void assertAllSizesAndFaults(List<Report> reports) {
         assertThat(reports)
                 .extracting(report -> report.servers() - report.onlookers())
                 .as("voters")
