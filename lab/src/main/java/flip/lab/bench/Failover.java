@@ -12,6 +12,8 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /** Command {@code bin/bench failover}: measures flip and keepalived in turns, on equal hosts. */
 public final class Failover {
@@ -63,17 +65,17 @@ public final class Failover {
     }
 
     private static int run(String[] words, PrintStream out, PrintStream progress) {
-        if (List.of(words).contains("--help")) {
-            out.print(Options.USAGE);
-            return 0;
-        }
         Options options;
         try {
             options = Options.read(words);
-        } catch (IllegalArgumentException e) {
+        } catch (ParameterException e) {
             progress.println(e.getMessage());
-            progress.print(Options.USAGE);
+            e.getCommandLine().usage(progress);
             return 2;
+        }
+        if (options.help()) {
+            CommandLine.usage(options, out);
+            return 0;
         }
         Optional<String> whyNot = Hosts.whyNot();
         if (whyNot.isPresent()) {

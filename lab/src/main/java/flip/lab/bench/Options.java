@@ -1,78 +1,109 @@
 package flip.lab.bench;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import flip.lab.e2e.Repository;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Options of the bench's command line. */
-record Options(
-        Optional<Integer> runs,
-        Set<String> parts,
-        Set<String> contenders,
-        Duration idle,
-        Path out) {
-    static final String USAGE =
-            """
-            bin/bench failover [--part NAME]... [--runs N] [--only flip|keepalived] [--idle SECONDS]
-                               [--out FILE]
-              measures flip and keepalived by turns on network namespaces (as root); each part is
-              written to the page as soon as it is measured, and leaves the others as they are
-              --part   crash, planned, isolation, start, idle; all when not given
-              --runs   rounds of each part instead of 10
-              --only   one of the two contenders
-              --idle   how long to idle, 600 s when not given
-              --out    the page; docs/internals/benchmarks.md when not given, or lab/target/benchmarks.md for
-                       a trial: with --runs, --only or --idle
-            exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
-            """;
+@Command(
+        name = "bin/bench failover",
+        sortOptions = false,
+        abbreviateSynopsis = true,
+        usageHelpWidth = 100,
+        description = {
+            "Measures flip and keepalived by turns on network namespaces. Needs root.",
+            "Writes each part to the page at once, and leaves the other parts as they are."
+        },
+        footer = "Exit codes: 0 all measured, 1 a failure, 2 wrong usage or no means to measure.")
+final class Options {
+    private static final int DEFAULT_IDLE_SECONDS = 600;
+    private static final List<String> PARTS =
+            List.of("crash", "planned", "isolation", "start", "idle");
+    private static final List<String> CONTENDERS = List.of("flip", "keepalived");
 
-    private static final Duration USUAL_IDLE = Duration.ofMinutes(10);
+    @Option(
+            names = "--part",
+            paramLabel = "NAME",
+            split = ",",
+            description = "crash, planned, isolation, start or idle. Default: all.")
+    private List<String> parts = new ArrayList<>();
 
-    private static final Set<String> PARTS =
-            Set.of("crash", "planned", "isolation", "start", "idle");
+    @Option(names = "--runs", paramLabel = "N", description = "Rounds of each part. Default: 10.")
+    private Optional<Integer> runs = Optional.empty();
 
-    private static final Set<String> CONTENDERS = Set.of("flip", "keepalived");
+    @Option(names = "--only", paramLabel = "NAME", split = ",", description = "flip or keepalived.")
+    private List<String> contenders = new ArrayList<>();
 
-    /** Reads the options. If one is wrong, it throws an exception with a sentence for the user. */
-    static Options read(String... words) {
-        Deque<String> left = new ArrayDeque<>(Arrays.asList(words));
-        Optional<Integer> runs = Optional.empty();
-        Set<String> parts = new TreeSet<>();
-        Set<String> contenders = new TreeSet<>();
-        Optional<Duration> idle = Optional.empty();
-        Optional<Path> out = Optional.empty();
-        while (!left.isEmpty()) {
-            String word = left.removeFirst();
-            switch (word) {
-                case "--runs" -> runs = Optional.of(number(word, left));
-                case "--part" -> parts.addAll(oneOf(PARTS, "part", value(word, left)));
-                case "--only" ->
-                        contenders.addAll(oneOf(CONTENDERS, "contender", value(word, left)));
-                case "--idle" -> idle = Optional.of(Duration.ofSeconds(number(word, left)));
-                case "--out" -> out = Optional.of(Path.of(value(word, left)));
-                default -> throw new IllegalArgumentException("no option " + word);
-            }
+    @Option(names = "--idle", paramLabel = "SECONDS", description = "Time to idle. Default: 600.")
+    private Optional<Integer> idleSeconds = Optional.empty();
+
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = {
+                "The page. Default: docs/internals/benchmarks.md.",
+                "With --runs, --only or --idle: lab/target/benchmarks.md."
+            })
+    private Optional<Path> out = Optional.empty();
+
+    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
+    private boolean help;
+
+    /**
+     * Parses a command line.
+     *
+     * @throws ParameterException if an option is wrong
+     */
+    static Options read(String... arguments) {
+        Options options = new Options();
+        CommandLine parser = new CommandLine(options).setOverwrittenOptionsAllowed(true);
+        parser.parseArgs(arguments);
+        try {
+            options.validate();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(parser, e.getMessage(), e);
         }
-        boolean isTrial = runs.isPresent() || idle.isPresent() || !contenders.isEmpty();
-        return new Options(
-                runs,
-                parts,
-                contenders,
-                idle.orElse(USUAL_IDLE),
-                out.orElseGet(() -> usualPlace(isTrial)));
+        return options;
     }
 
-    /** Usual place of the page. A trial does not go to the documents. */
-    private static Path usualPlace(boolean isTrial) {
-        String place = isTrial ? "lab/target/benchmarks.md" : "docs/internals/benchmarks.md";
-        return Repository.root().resolve(place);
+    private void validate() {
+        runs.ifPresent(it -> checkArgument(it > 0, "--runs needs a number above 0, not %s", it));
+        idleSeconds.ifPresent(
+                it -> checkArgument(it > 0, "--idle needs a number above 0, not %s", it));
+        for (String part : parts) {
+            checkArgument(PARTS.contains(part), "no part %s, but %s", part, PARTS);
+        }
+        for (String name : contenders) {
+            checkArgument(CONTENDERS.contains(name), "no contender %s, but %s", name, CONTENDERS);
+        }
+    }
+
+    boolean help() {
+        return help;
+    }
+
+    Optional<Integer> runs() {
+        return runs;
+    }
+
+    Duration idle() {
+        return Duration.ofSeconds(idleSeconds.orElse(DEFAULT_IDLE_SECONDS));
+    }
+
+    /** Returns the page to write. By default, a trial does not go to the documents. */
+    Path out() {
+        boolean isTrial = runs.isPresent() || idleSeconds.isPresent() || !contenders.isEmpty();
+        String page = isTrial ? "lab/target/benchmarks.md" : "docs/internals/benchmarks.md";
+        return out.orElseGet(() -> Repository.root().resolve(page));
     }
 
     boolean wants(Part part) {
@@ -81,41 +112,5 @@ record Options(
 
     boolean wantsContender(String name) {
         return contenders.isEmpty() || contenders.contains(name);
-    }
-
-    private static String value(String option, Deque<String> left) {
-        if (left.isEmpty()) {
-            throw new IllegalArgumentException(option + " needs a value");
-        }
-        return left.removeFirst();
-    }
-
-    private static List<String> oneOf(Set<String> known, String what, String values) {
-        List<String> chosen = List.of(values.split(",", -1));
-        for (String each : chosen) {
-            if (!known.contains(each)) {
-                throw new IllegalArgumentException(
-                        "no "
-                                + what
-                                + " "
-                                + each
-                                + ", but "
-                                + String.join(", ", new TreeSet<>(known)));
-            }
-        }
-        return chosen;
-    }
-
-    private static int number(String option, Deque<String> left) {
-        String value = value(option, left);
-        try {
-            int number = Integer.parseInt(value);
-            if (number > 0) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(option + " needs a number, not " + value, e);
-        }
-        throw new IllegalArgumentException(option + " needs a number above 0, not " + value);
     }
 }

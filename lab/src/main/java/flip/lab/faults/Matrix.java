@@ -20,6 +20,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /** Command {@code bin/faults}: measures cell by cell, and writes each to the page at once. */
 public final class Matrix {
@@ -41,17 +43,17 @@ public final class Matrix {
     }
 
     private static int run(String[] words, PrintStream out, PrintStream progress) {
-        if (List.of(words).contains("--help")) {
-            out.print(MatrixOptions.USAGE);
-            return 0;
-        }
         MatrixOptions options;
         try {
             options = MatrixOptions.read(words);
-        } catch (IllegalArgumentException e) {
+        } catch (ParameterException e) {
             progress.println(e.getMessage());
-            progress.print(MatrixOptions.USAGE);
+            e.getCommandLine().usage(progress);
             return 2;
+        }
+        if (options.help()) {
+            CommandLine.usage(options, out);
+            return 0;
         }
         Matrix matrix = new Matrix(options, out, progress);
         if (options.list()) {

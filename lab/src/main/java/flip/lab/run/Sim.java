@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Command {@code bin/sim}: runs many seeds, or replays one in words. The exit code is 1 after a
@@ -35,9 +37,14 @@ public final class Sim {
         Wishes wishes;
         try {
             wishes = Wishes.read(arguments);
-        } catch (IllegalArgumentException e) {
+        } catch (ParameterException e) {
             System.err.println(e.getMessage());
+            e.getCommandLine().usage(System.err);
             System.exit(2);
+            return;
+        }
+        if (wishes.help()) {
+            CommandLine.usage(wishes, System.out);
             return;
         }
         Sim sim = new Sim(System.out, wishes);
@@ -49,7 +56,7 @@ public final class Sim {
             return replay();
         }
         if (wishes.storm().isPresent()) {
-            return calmsDown(wishes.storm().getAsInt());
+            return calmsDown(wishes.storm().get());
         }
         return wishes.length().isPresent() ? soak(wishes.length().get()) : search();
     }

@@ -48,12 +48,13 @@ class OptionsTest {
 
     @Test
     void wrongWordsAreRefusedWithASentence() {
-        assertThatThrownBy(() -> Options.read("--fast")).hasMessage("no option --fast");
-        assertThatThrownBy(() -> Options.read("--runs")).hasMessage("--runs needs a value");
+        assertThatThrownBy(() -> Options.read("--fast")).hasMessage("Unknown option: '--fast'");
+        assertThatThrownBy(() -> Options.read("--runs"))
+                .hasMessageContainingAll("Missing", "--runs");
         assertThatThrownBy(() -> Options.read("--runs", "0"))
                 .hasMessage("--runs needs a number above 0, not 0");
         assertThatThrownBy(() -> Options.read("--idle", "x"))
-                .hasMessage("--idle needs a number, not x");
+                .hasMessageContainingAll("--idle", "'x'");
         assertThatThrownBy(() -> Options.read("--part", "crsh"))
                 .hasMessageContaining("no part crsh");
         assertThatThrownBy(() -> Options.read("--only", "corosync"))

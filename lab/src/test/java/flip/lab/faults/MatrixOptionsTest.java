@@ -26,7 +26,7 @@ class MatrixOptionsTest {
         MatrixOptions options = MatrixOptions.read("--cell", "crash", "--seed", "-7", "--resume");
 
         assertThat(Cells.all(options.scale())).filteredOn(options::wants).hasSize(1);
-        assertThat(options.seed()).hasValue(-7);
+        assertThat(options.seed()).hasValue(-7L);
         assertThat(options.atATime()).isEqualTo(1);
         assertThat(options.resume()).isTrue();
         assertThat(options.out()).endsWithRaw(Path.of("docs/internals/faults.md"));
@@ -59,8 +59,10 @@ class MatrixOptionsTest {
 
     @Test
     void wrongWordsAreRefusedWithASentence() {
-        assertThatThrownBy(() -> MatrixOptions.read("--fast")).hasMessage("no option --fast");
-        assertThatThrownBy(() -> MatrixOptions.read("--cell")).hasMessage("--cell needs a value");
+        assertThatThrownBy(() -> MatrixOptions.read("--fast"))
+                .hasMessage("Unknown option: '--fast'");
+        assertThatThrownBy(() -> MatrixOptions.read("--cell"))
+                .hasMessageContainingAll("Missing", "--cell");
         assertThatThrownBy(() -> MatrixOptions.read("--cell", "crsh"))
                 .hasMessageStartingWith("no cell \"crsh\"");
         assertThatThrownBy(() -> MatrixOptions.read("--only", "corosync"))
@@ -68,7 +70,7 @@ class MatrixOptionsTest {
         assertThatThrownBy(() -> MatrixOptions.read("--runs", "0"))
                 .hasMessage("--runs needs a number from 1 to 1000, not 0");
         assertThatThrownBy(() -> MatrixOptions.read("--seed", "x"))
-                .hasMessage("--seed needs a number, not x");
+                .hasMessageContainingAll("--seed", "'x'");
         assertThatThrownBy(() -> MatrixOptions.read("--at-a-time", "0"))
                 .hasMessageContaining("--at-a-time");
         assertThat(MatrixOptions.read("--at-a-time", "4").atATime()).isEqualTo(4);
