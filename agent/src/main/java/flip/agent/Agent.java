@@ -62,7 +62,7 @@ final class Agent {
     private static final Duration LONGEST_END = Duration.ofSeconds(30);
 
     private static final String ANOTHER_CLUSTER = "this server starts anew in another cluster";
-    private static final Logger log = LoggerFactory.getLogger(Agent.class);
+    private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
     private final Path config;
     private final Settings settings;

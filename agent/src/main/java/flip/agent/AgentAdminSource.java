@@ -1,6 +1,8 @@
 package flip.agent;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import flip.agent.admin.AdminSource;
 import flip.agent.admin.ConfigReport;
 import flip.agent.admin.Explanation;
@@ -14,6 +16,7 @@ import flip.agent.admin.StatusReport;
 import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.admin.StatusReportBuilder;
 import flip.agent.config.FlipVersion;
+import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
 import flip.agent.orders.OrderDesk;
 import flip.membership.protocol.ServerId;
@@ -41,7 +44,7 @@ final class AgentAdminSource implements AdminSource {
     private final List<String> warnings;
     private final Supplier<List<String>> reload;
     private volatile Optional<EventFile> events = Optional.empty();
-    private volatile Supplier<Map<String, DriverReport>> drivers = Map::of;
+    private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
 
     /**
      * Begins without a node.
@@ -63,7 +66,7 @@ final class AgentAdminSource implements AdminSource {
     }
 
     /** Takes another node, with its drivers, to answer for. */
-    void attach(RunningNode present, Supplier<Map<String, DriverReport>> states) {
+    void attach(RunningNode present, Supplier<Map<String, DriverStatus>> states) {
         drivers = states;
         link.attach(present);
         desk.upkeep().wake();
@@ -81,7 +84,8 @@ final class AgentAdminSource implements AdminSource {
     private Supplier<StatusReport> report(RunningNode present) {
         NodeStatus status = present.node().status();
         Catalog catalog = present.node().catalog();
-        Map<String, DriverReport> known = drivers.get();
+        Map<String, DriverReport> known =
+                Maps.transformValues(drivers.get(), AgentAdminSource::toReport);
         Map<String, Long> counts = counts(present);
         Optional<String> diskTrouble = present.node().disk().trouble();
         List<String> troubles =
@@ -198,5 +202,15 @@ final class AgentAdminSource implements AdminSource {
         Map<String, Long> all = new TreeMap<>();
         present.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
         return all;
+    }
+
+    private static DriverReport toReport(DriverStatus status) {
+        return new DriverReport(
+                Ascii.toLowerCase(status.phase().name()),
+                status.age().toMillis(),
+                status.pid(),
+                status.capabilities(),
+                status.hasLastWill(),
+                status.problem());
     }
 }

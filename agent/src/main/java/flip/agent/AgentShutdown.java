@@ -30,7 +30,7 @@ final class AgentShutdown {
      */
     private static final Duration SAME_REQUEST = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(AgentShutdown.class);
+    private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
     static final String HELD = "data may still be held here; run `flip release`";
 

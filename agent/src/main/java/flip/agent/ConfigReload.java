@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * other changed keys a log line says that they need a restart. A file with errors changes nothing.
  */
 final class ConfigReload implements Runnable {
-    private static final Logger log = LoggerFactory.getLogger(ConfigReload.class);
+    private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
     private final Path config;
     private final Settings settings;

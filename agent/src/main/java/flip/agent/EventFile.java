@@ -3,7 +3,7 @@ package flip.agent;
 import com.google.common.base.Ascii;
 import flip.agent.admin.PastEvent;
 import flip.agent.config.FileAccess;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -73,7 +73,7 @@ final class EventFile implements AutoCloseable {
                         + "\t"
                         + kind
                         + "\t"
-                        + Ascii.truncate(OutputLines.printable(text), LONGEST_TEXT, "...")
+                        + Ascii.truncate(TextSanitizer.printable(text), LONGEST_TEXT, "...")
                         + "\n";
         byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
         queue.write(bytes, 0, bytes.length);
@@ -115,7 +115,7 @@ final class EventFile implements AutoCloseable {
                                             Long.parseLong(it.group(1)),
                                             it.group(2),
                                             it.group(3),
-                                            OutputLines.printable(it.group(4))));
+                                            TextSanitizer.printable(it.group(4))));
         }
     }
 

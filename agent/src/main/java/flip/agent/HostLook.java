@@ -5,8 +5,8 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.driver.DriverStatus;
 import flip.agent.host.Interfaces;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
@@ -312,15 +312,15 @@ final class HostLook implements AutoCloseable {
     }
 
     static Map<String, String> missingDrivers(
-            Catalog catalog, ServerId self, Map<String, DriverReport> states) {
+            Catalog catalog, ServerId self, Map<String, DriverStatus> states) {
         Map<String, String> missing = new TreeMap<>();
         for (SystemSpec spec : catalog.systems().values()) {
-            DriverReport state = states.get(spec.tool().name(Verb.ALIVE));
+            DriverStatus state = states.get(spec.tool().name(Verb.ALIVE));
             if (state != null
                     && spec.tool() instanceof Tool.Driver
                     && spec.servers().contains(self)
-                    && !state.state().equals(DriverReport.READY)
-                    && !state.trouble().isEmpty()) {
+                    && !state.isReady()
+                    && !state.problem().isEmpty()) {
                 missing.put(
                         spec.name(),
                         "this host holds nothing of system %s, because driver %s is not ready"

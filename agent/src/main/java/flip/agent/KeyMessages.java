@@ -1,7 +1,7 @@
 package flip.agent;
 
 import com.google.common.collect.ImmutableSet;
-import flip.agent.orders.ClusterKeys;
+import flip.agent.orders.KeyService;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 record KeyMessages(
         ServerId self,
-        ClusterKeys keys,
+        KeyService keys,
         Supplier<Roster> roster,
         BiConsumer<ServerId, Message> network) {
     /** Takes a message if it is about keys. Returns whether it was. */

@@ -3,7 +3,7 @@ package flip.agent;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import flip.agent.config.FlipVersion;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,9 +56,7 @@ final class LogStyle extends Handler {
                     .put("flip.scripts", "script")
                     .put("flip.drivers", "driver")
                     .put("flip.watch", "driver")
-                    .put("flip.agent.Agent", "agent")
-                    .put("flip.agent.AgentShutdown", "agent")
-                    .put("flip.agent.ConfigReload", "agent")
+                    .put("flip.agent", "agent")
                     .put("flip.orders", "order")
                     .buildOrThrow();
 
@@ -109,9 +107,11 @@ final class LogStyle extends Handler {
                         : time(entry.getInstant())
                                 + CONSOLE.getOrDefault(entry.getLevel(), " DEBUG ");
         // Names may come from other servers, and must not forge a line.
-        String line = start + OutputLines.printable(String.valueOf(entry.getMessage())) + "\n";
+        String line = start + TextSanitizer.printable(String.valueOf(entry.getMessage())) + "\n";
         if (entry.getThrown() != null) {
-            line += OutputLines.printableTrace(entry.getThrown()).replaceAll("\n(?=[^\t])", "\n\t");
+            line +=
+                    TextSanitizer.printableTrace(entry.getThrown())
+                            .replaceAll("\n(?=[^\t])", "\n\t");
         }
         byte[] bytes = (journal ? wrapped(line, start) : line).getBytes(StandardCharsets.UTF_8);
         System.out.write(bytes, 0, bytes.length);

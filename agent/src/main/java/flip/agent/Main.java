@@ -5,7 +5,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class Main {
                             : Commands.run(arguments, Main::agent));
         } catch (RuntimeException | Error e) {
             // Other threads would keep the process alive for ever.
-            System.err.print(OutputLines.printableTrace(e));
+            System.err.print(TextSanitizer.printableTrace(e));
             System.exit(Agent.BROKEN);
         }
     }
@@ -47,7 +47,7 @@ public final class Main {
                 Signals.on("TERM", agent::leave);
                 Signals.on("INT", agent::leave);
                 if (!Signals.on("HUP", agent::reload)) {
-                    LoggerFactory.getLogger(Agent.class)
+                    LoggerFactory.getLogger("flip.agent")
                             .warn(
                                     "SIGHUP does not reload the file: the agent was started with the signal ignored, as by nohup; start it with setsid instead");
                 }
@@ -58,7 +58,7 @@ public final class Main {
                 System.out.close(); // Waits for the last lines of the log.
             }
         }
-        System.err.println(OutputLines.printableJson(readResult.report()));
+        System.err.println(TextSanitizer.printableJson(readResult.report()));
         return Agent.CANNOT_START;
     }
 

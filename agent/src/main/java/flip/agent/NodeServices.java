@@ -7,7 +7,7 @@ import flip.agent.dump.StepRecorder;
 import flip.agent.health.NodeAccess;
 import flip.agent.health.Plugins;
 import flip.agent.health.ProgramRunner;
-import flip.agent.orders.ClusterKeys;
+import flip.agent.orders.KeyService;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
@@ -39,7 +39,7 @@ record NodeServices(
         AddressWatch watch,
         ProgramRunner programs,
         Plugins plugins,
-        ClusterKeys keys,
+        KeyService keys,
         StepRecorder stepRecorder,
         Consumer<Throwable> broken,
         Consumer<Catalog> agreed) {

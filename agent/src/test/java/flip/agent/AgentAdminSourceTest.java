@@ -2,8 +2,8 @@ package flip.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.config.Settings;
+import flip.agent.driver.DriverStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +29,12 @@ class AgentAdminSourceTest {
         Settings settings = one.settings(1);
         AgentAdminSource agentAdminSource = one.overview();
         List<String> iterating = new ArrayList<>();
-        Map<String, DriverReport> states =
+        Map<String, DriverStatus> states =
                 new TreeMap<>() {
                     private static final long serialVersionUID = 1;
 
                     @Override
-                    public void forEach(BiConsumer<? super String, ? super DriverReport> each) {
+                    public void forEach(BiConsumer<? super String, ? super DriverStatus> each) {
                         iterating.add(Thread.currentThread().getName());
                     }
                 };

@@ -3,11 +3,12 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
-import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.driver.DriverStatus;
+import flip.agent.driver.Supervisor;
 import flip.agent.script.ScriptFolders;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
@@ -68,8 +69,11 @@ class HostLookTest {
 
     @Test
     void aFailedDriverDoesNotStopAScriptOfTheSameName() {
-        Map<String, DriverReport> failed =
-                Map.of("own", new DriverReport("ended", 0, 0, "", false, "no hello"));
+        Map<String, DriverStatus> failed =
+                Map.of(
+                        "own",
+                        new DriverStatus(
+                                Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, "no hello"));
         Catalog withDriver = catalog("own", "10.0.0.2", "");
         Catalog withScripts = catalogWith("\"alive\": \"own\", \"down\": \"own\"", "10.0.0.2", "");
 

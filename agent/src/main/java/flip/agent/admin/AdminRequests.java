@@ -5,7 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import flip.agent.admin.StatusReport.DatumReport;
 import flip.agent.admin.StatusReport.Health;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -72,7 +72,7 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
                     status,
                     "application/json; charset=utf-8",
                     Unpooled.wrappedBuffer(
-                            (OutputLines.printableJson(json) + "\n")
+                            (TextSanitizer.printableJson(json) + "\n")
                                     .getBytes(StandardCharsets.UTF_8)));
         }
 

@@ -5,7 +5,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonParseException;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 
 /** Writes and reads the answers of the management socket as JSON. */
 public final class Answers {
@@ -17,7 +17,7 @@ public final class Answers {
                             String.class,
                             (JsonDeserializer<String>)
                                     (text, type, context) ->
-                                            OutputLines.printable(text.getAsString()))
+                                            TextSanitizer.printable(text.getAsString()))
                     .disableHtmlEscaping()
                     .serializeNulls()
                     .setPrettyPrinting()
@@ -26,7 +26,7 @@ public final class Answers {
     private Answers() {}
 
     public static String write(Object answer) {
-        return OutputLines.printableJson(GSON.toJson(answer));
+        return TextSanitizer.printableJson(GSON.toJson(answer));
     }
 
     /**

@@ -12,7 +12,7 @@ import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
 import flip.agent.cli.orders.OrderCommands;
 import flip.agent.config.FlipVersion;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -164,7 +164,7 @@ public final class Commands implements Runnable {
             return told.exitCode();
         }
         // A fault in flip. Its message may quote a hostile file.
-        err.print(OutputLines.printableTrace(failure));
+        err.print(TextSanitizer.printableTrace(failure));
         return ExitCode.FAILED;
     }
 

@@ -10,8 +10,8 @@ import flip.agent.config.AgreedCatalogReader;
 import flip.agent.disk.DataDir;
 import flip.agent.disk.DataDirRefused;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.host.TextSanitizer;
 import flip.agent.script.OfferedPrograms;
-import flip.agent.script.OutputLines;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptRunner;
 import java.io.PrintWriter;
@@ -150,7 +150,7 @@ final class ReleaseCommand implements Callable<Integer> {
                 failure.ifPresentOrElse(
                         reason ->
                                 err.println(
-                                        OutputLines.printable(
+                                        TextSanitizer.printable(
                                                 "flip: "
                                                         + run.getKey()
                                                         + ": not released: "

@@ -5,7 +5,7 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.dump.DumpRefused;
 import flip.agent.dump.Replay;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -45,7 +45,7 @@ final class ReplayCommand implements Callable<Integer> {
                         file,
                         AgreedCatalogReader::new,
                         messages,
-                        line -> out.println(OutputLines.printable(line)));
+                        line -> out.println(TextSanitizer.printable(line)));
         try {
             return switch (replay.run()) {
                 case EQUAL -> 0;
@@ -54,7 +54,7 @@ final class ReplayCommand implements Callable<Integer> {
             };
         } catch (DumpRefused e) {
             throw new CommandFailed(
-                    ExitCode.NOT_COMPARED, OutputLines.printable(String.valueOf(e.getMessage())));
+                    ExitCode.NOT_COMPARED, TextSanitizer.printable(String.valueOf(e.getMessage())));
         }
     }
 }

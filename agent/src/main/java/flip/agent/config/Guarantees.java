@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import flip.agent.config.json.ProblemText;
-import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.Catalog;
@@ -21,6 +20,9 @@ import java.util.List;
  * @param sentences one for each line
  */
 public record Guarantees(ImmutableList<String> sentences) {
+    /** Maximum number of {@code down} scripts that an agent runs at a time. */
+    public static final int MAX_PARALLEL_RELEASES = 1024;
+
     /** Works out the guarantees of a configuration. */
     public static Guarantees of(Catalog catalog) {
         ClusterConfig configuration = catalog.configuration();
@@ -149,9 +151,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                         .mapToLong(group -> group.data().size())
                         .sum();
         return "never, if all its down scripts"
-                + (data > ScriptRunner.MOST_RELEASING
-                        ? ", " + ScriptRunner.MOST_RELEASING + " at a time,"
-                        : "")
+                + (data > MAX_PARALLEL_RELEASES ? ", " + MAX_PARALLEL_RELEASES + " at a time," : "")
                 + " end within "
                 + afterAlive
                 + ", or within "

@@ -1,6 +1,6 @@
 package flip.agent.driver;
 
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ final class DriverLog {
     /** Logs a line from standard error. */
     void complained(String line) {
         if (hasPlace()) {
-            log.info("{} says: {}", name, OutputLines.printable(line));
+            log.info("{} says: {}", name, TextSanitizer.printable(line));
         }
     }
 

@@ -2,7 +2,7 @@ package flip.agent.driver;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import flip.membership.protocol.Message;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -171,7 +171,7 @@ sealed interface DriverMessage {
 
     /** Text for the log: short, and printable. */
     static String shown(String text) {
-        return OutputLines.printable(text.substring(0, Math.min(text.length(), LONGEST_SHOWN)));
+        return TextSanitizer.printable(text.substring(0, Math.min(text.length(), LONGEST_SHOWN)));
     }
 
     /** Writes each byte that is not visible ASCII, and %, as % and two digits. */

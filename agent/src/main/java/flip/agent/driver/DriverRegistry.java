@@ -1,6 +1,5 @@
 package flip.agent.driver;
 
-import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptFolders;
 import flip.systems.Event;
@@ -114,8 +113,8 @@ public final class DriverRegistry implements AutoCloseable {
     }
 
     /** Reports the state of each driver by name. */
-    public synchronized Map<String, DriverReport> reports() {
-        Map<String, DriverReport> reports = new TreeMap<>();
+    public synchronized Map<String, DriverStatus> reports() {
+        Map<String, DriverStatus> reports = new TreeMap<>();
         drivers.forEach(
                 (name, driver) -> {
                     boolean will = driver.ask(it -> it.will().isAcknowledged());

@@ -1,11 +1,9 @@
 package flip.agent.driver;
 
-import com.google.common.base.Ascii;
-import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.driver.ResidentProgram.Need;
 import flip.agent.driver.ResidentProgram.Order;
+import flip.agent.host.TextSanitizer;
 import flip.agent.script.Deadline;
-import flip.agent.script.OutputLines;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.StartFailure;
 import java.nio.file.Path;
@@ -22,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Keeps one resident program running: starts its process, replaces it when it hangs, and starts the
  * next one when it has ended. The program itself says when that is so.
  */
-final class Supervisor<P extends ResidentProgram> implements DriverProcess.Listener {
+public final class Supervisor<P extends ResidentProgram> implements DriverProcess.Listener {
     private static final long VERSION = 1;
 
     /** Most lines in a second that no protocol has. A process that writes more is replaced. */
@@ -34,7 +32,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     /** State of the process. */
-    private enum Phase {
+    public enum Phase {
         /** No process runs. */
         GONE,
         /** The process has not said hello. */
@@ -136,10 +134,10 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
     }
 
     /** Returns the state for the operator. */
-    synchronized DriverReport report(boolean will) {
-        return new DriverReport(
-                Ascii.toLowerCase(phase.name()),
-                changedNanos.map(at -> (System.nanoTime() - at) / 1_000_000).orElse(0L),
+    synchronized DriverStatus report(boolean will) {
+        return new DriverStatus(
+                phase,
+                Duration.ofNanos(changedNanos.map(at -> System.nanoTime() - at).orElse(0L)),
                 process.map(DriverProcess::pid).orElse(0L),
                 words,
                 will,
@@ -394,7 +392,7 @@ final class Supervisor<P extends ResidentProgram> implements DriverProcess.Liste
         if (phase == Phase.READY || phase == Phase.ENDING) {
             return true;
         }
-        complaint = ": " + OutputLines.printable(line);
+        complaint = ": " + TextSanitizer.printable(line);
         return !backoff.isRepeated();
     }
 }

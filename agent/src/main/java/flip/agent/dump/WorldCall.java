@@ -3,7 +3,7 @@ package flip.agent.dump;
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
@@ -102,7 +102,8 @@ record WorldCall(Method method, List<Object> arguments) {
             return will.driver() + " " + Maps.transformValues(will.messages(), WorldCall::brief);
         }
         // A record's own text is slow: Java generates its code at the first call, in a failover.
-        String text = OutputLines.printable(shown(argument).replace('\n', ' ').replace('\r', ' '));
+        String text =
+                TextSanitizer.printable(shown(argument).replace('\n', ' ').replace('\r', ' '));
         return text.length() <= LONGEST
                 ? text
                 : text.substring(0, LONGEST) + "... " + sum(text.getBytes(StandardCharsets.UTF_8));

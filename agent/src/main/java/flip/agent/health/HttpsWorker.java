@@ -2,7 +2,7 @@ package flip.agent.health;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -79,13 +79,13 @@ final class HttpsWorker {
     private static void answer(String id, Optional<String> failure) {
         String reason = failure.map(it -> it.isEmpty() ? "it failed" : it).orElse("");
         System.out.println(
-                id + " " + OutputLines.printable(Ascii.truncate(reason, LONGEST_REASON, "...")));
+                id + " " + TextSanitizer.printable(Ascii.truncate(reason, LONGEST_REASON, "...")));
     }
 
     /** The agent reports the last line, and starts another process at the next try. */
     private static void end(Throwable fault) {
         try {
-            System.out.println(OutputLines.printable(fault.toString()));
+            System.out.println(TextSanitizer.printable(fault.toString()));
         } finally {
             Runtime.getRuntime().halt(1);
         }

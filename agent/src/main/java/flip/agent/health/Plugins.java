@@ -2,7 +2,7 @@ package flip.agent.health;
 
 import com.google.common.base.Stopwatch;
 import flip.agent.config.FileAccess;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.plugin.Plugin;
@@ -223,7 +223,7 @@ public final class Plugins {
                 call(name, run.timeLimit(), () -> drive(driver, run, what))
                         .orElse(Optional.of("plugin " + name + " is switched off"));
         return failure.isPresent()
-                ? new RunOutcome.Failed(watch.elapsed(), OutputLines.printable(failure.get()))
+                ? new RunOutcome.Failed(watch.elapsed(), TextSanitizer.printable(failure.get()))
                 : new RunOutcome.Succeeded(watch.elapsed());
     }
 
@@ -237,7 +237,7 @@ public final class Plugins {
             }
             return Optional.of(result);
         } catch (ExecutionException e) {
-            switchOff(name, OutputLines.printable(String.valueOf(e.getCause())));
+            switchOff(name, TextSanitizer.printable(String.valueOf(e.getCause())));
         } catch (TimeoutException e) {
             String sentence =
                     "plugin %s is switched off while a call hangs: it did not answer within %d ms"

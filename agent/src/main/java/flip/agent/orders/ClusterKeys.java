@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * server fetches the secrets from the others, and keeps them in {@code data_dir}. Until a command
  * has changed them, the keys of the file count.
  */
-public final class ClusterKeys {
+public final class ClusterKeys implements KeyService {
     private static final String KEY = "key";
     private static final String WITHOUT = "without";
     private static final Logger log = LoggerFactory.getLogger("flip.orders");
@@ -106,7 +106,7 @@ public final class ClusterKeys {
         secrets = read;
     }
 
-    /** The keys with which a node begins. */
+    @Override
     public KeyRing ring() {
         return KeyRing.of(secrets);
     }
@@ -124,7 +124,7 @@ public final class ClusterKeys {
         return Optional.of(trouble).filter(it -> !it.isEmpty()).or(this::weakKey);
     }
 
-    /** Reason why no new cluster may form with the stored keys; empty if one may. */
+    @Override
     public Optional<String> unsafeForNewCluster() {
         return weakKey().map(found -> file() + " has a key that can be guessed: delete that file");
     }
@@ -169,7 +169,7 @@ public final class ClusterKeys {
         return "write the first key of " + file() + " into the configuration file, or its key_file";
     }
 
-    /** Takes a message about keys, and returns the answer. Only on the event loop. */
+    @Override
     public Optional<Message.Body> received(ServerId from, Message.Body body) {
         return exchange.received(from, body);
     }

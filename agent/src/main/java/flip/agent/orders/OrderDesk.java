@@ -13,8 +13,8 @@ import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
 import flip.agent.disk.DataDirRefused;
 import flip.agent.health.Threads;
+import flip.agent.host.TextSanitizer;
 import flip.agent.orders.ClusterAccess.Agreed;
-import flip.agent.script.OutputLines;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DataGroup;
@@ -108,7 +108,7 @@ public final class OrderDesk {
     }
 
     private OrderAnswer carryOut(OrderRequest request) {
-        String user = OutputLines.printable(request.optional("author").orElse("api"));
+        String user = TextSanitizer.printable(request.optional("author").orElse("api"));
         String author = Ascii.truncate(user, LONGEST_USER, "") + "@" + host.self();
         Agreed agreed = proposals.agreed();
         if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {
@@ -119,7 +119,7 @@ public final class OrderDesk {
         if (change.isEmpty()) {
             return unchanged(request, agreed, change);
         }
-        Catalog next = change.draft().finish(author, OutputLines.printable(change.summary()));
+        Catalog next = change.draft().finish(author, TextSanitizer.printable(change.summary()));
         proposals.requireAgreeable(next);
         List<Move> moves = change.draft().moves(next);
         List<OrderAnswer.Moved> moved = moved(moves, next);

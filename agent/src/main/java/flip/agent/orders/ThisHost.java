@@ -9,8 +9,8 @@ import flip.agent.disk.DataDirRefused;
 import flip.agent.disk.SideFile;
 import flip.agent.host.Interfaces;
 import flip.agent.host.ShellWords;
+import flip.agent.host.TextSanitizer;
 import flip.agent.script.OfferedPrograms;
-import flip.agent.script.OutputLines;
 import flip.agent.script.ScriptFolders.Found;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
@@ -93,7 +93,7 @@ public record ThisHost(Settings settings, Function<Program, Found> programs) {
 
     /** Keeps a configuration for that command. */
     void keepForUndo(long revision, String text) throws DataDirRefused {
-        before(revision).write(OutputLines.printableJson(new ConfigEdit(text).text()));
+        before(revision).write(TextSanitizer.printableJson(new ConfigEdit(text).text()));
         before(revision).keepNewest("revision-*.json", MOST_UNDOS);
     }
 }

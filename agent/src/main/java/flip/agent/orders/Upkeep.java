@@ -7,8 +7,8 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.admin.OrderFailed;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.SharedSecrets;
+import flip.agent.host.TextSanitizer;
 import flip.agent.orders.ClusterAccess.Agreed;
-import flip.agent.script.OutputLines;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.Order;
@@ -212,7 +212,9 @@ public final class Upkeep implements AutoCloseable {
                     agreed,
                     new Draft(agreed.catalog(), agreed.view())
                             .configure(file)
-                            .finish("the agent of " + host.self(), OutputLines.printable(summary)));
+                            .finish(
+                                    "the agent of " + host.self(),
+                                    TextSanitizer.printable(summary)));
             ownFile.remember(Document.filePart(file.configuration().text()));
         } catch (OrderFailed e) {
             if (e.code().equals(OrderFailed.OVERTAKEN)

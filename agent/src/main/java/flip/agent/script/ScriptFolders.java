@@ -1,6 +1,7 @@
 package flip.agent.script;
 
 import flip.agent.host.ShellWords;
+import flip.agent.host.TextSanitizer;
 import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +91,7 @@ public final class ScriptFolders {
         } catch (InvalidPathException e) {
             return new Found.Nothing(
                     "\""
-                            + OutputLines.printable(name)
+                            + TextSanitizer.printable(name)
                             + "\" cannot be the name of a script: correct it");
         }
         return new Found.Nothing(missing(name));
@@ -102,7 +103,7 @@ public final class ScriptFolders {
                 ? Optional.empty()
                 : Optional.of(
                         "this host does not offer "
-                                + OutputLines.printable(name)
+                                + TextSanitizer.printable(name)
                                 + ": if it should, list it in \"programs\", and restart the agent");
     }
 

@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.config.Guarantees;
 import flip.agent.host.TemporaryFolder;
 import flip.systems.RunOutcome;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class ScriptRunner implements AutoCloseable {
      * Most runs at a time that release something. They have places of their own, because other
      * servers may wait for the release, and no hung script may delay it.
      */
-    public static final int MOST_RELEASING = 1024;
+    static final int MOST_RELEASING = Guarantees.MAX_PARALLEL_RELEASES;
 
     /** More than one server can sensibly hold data of one system. */
     public static final int MOST_WAITING = 10_000;

@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.host.TextSanitizer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +84,7 @@ public final class StartFailure {
             return "permission denied: its file system may be mounted noexec, or a folder above it closed to user "
                     + System.getProperty("user.name");
         }
-        return OutputLines.printable(message);
+        return TextSanitizer.printable(message);
     }
 
     /**

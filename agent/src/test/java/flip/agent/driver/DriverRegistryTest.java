@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
-import flip.agent.admin.StatusReport.DriverReport;
 import flip.agent.script.ScriptFolders;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
@@ -81,27 +80,29 @@ class DriverRegistryTest {
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
-    private DriverReport state() {
+    private DriverStatus state() {
         return Objects.requireNonNull(fake.drivers.reports().get(FakeDriver.NAME));
     }
 
     @Test
     void itsStateIsWhatAnOperatorWantsToKnow() throws IOException {
-        assertThat(state()).isEqualTo(new DriverReport("gone", 0, 0, "", false, ""));
+        assertThat(state())
+                .isEqualTo(
+                        new DriverStatus(Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, ""));
         fake.alive("ip", "1");
 
-        DriverReport ready = state();
-        assertThat(ready.state()).isEqualTo(DriverReport.READY);
+        DriverStatus ready = state();
+        assertThat(ready.isReady()).isTrue();
         assertThat(ready.pid()).isEqualTo(fake.pids().get(0).longValue());
-        assertThat(ready.trouble()).isEmpty();
-        assertThat(ready.words()).isEqualTo("kernel_lease=none");
+        assertThat(ready.problem()).isEmpty();
+        assertThat(ready.capabilities()).isEqualTo("kernel_lease=none");
 
         fake.alive("ip", "dies");
         await().atMost(PATIENCE).until(() -> state().pid() == 0);
-        DriverReport gone = state();
-        assertThat(gone.state()).isEqualTo("gone");
-        assertThat(gone.words()).isEmpty();
-        assertThat(gone.trouble()).isEqualTo("driver fake has ended, with exit code 3");
+        DriverStatus gone = state();
+        assertThat(gone.phase()).isEqualTo(Supervisor.Phase.GONE);
+        assertThat(gone.capabilities()).isEmpty();
+        assertThat(gone.problem()).isEqualTo("driver fake has ended, with exit code 3");
     }
 
     @Test

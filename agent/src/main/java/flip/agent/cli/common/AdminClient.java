@@ -12,7 +12,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import flip.agent.admin.StatusReport;
 import flip.agent.config.FileAccess;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
@@ -101,7 +101,7 @@ public final class AdminClient {
 
         /** The JSON of the answer, in which all control characters are escaped. */
         public String body() {
-            return OutputLines.printableJson(new String(bytes, StandardCharsets.UTF_8));
+            return TextSanitizer.printableJson(new String(bytes, StandardCharsets.UTF_8));
         }
 
         /**
@@ -136,7 +136,7 @@ public final class AdminClient {
                                     && member.getKey().equals("configuration")
                                     && member.getValue().isJsonObject();
                     clean.add(
-                            OutputLines.printable(member.getKey()),
+                            TextSanitizer.printable(member.getKey()),
                             stays ? member.getValue() : printable(member.getValue(), false));
                 }
                 return clean;
@@ -145,7 +145,7 @@ public final class AdminClient {
                 items.asList().replaceAll(item -> printable(item, false));
             }
             return value instanceof JsonPrimitive text && text.isString()
-                    ? new JsonPrimitive(OutputLines.printable(text.getAsString()))
+                    ? new JsonPrimitive(TextSanitizer.printable(text.getAsString()))
                     : value;
         }
 
@@ -155,7 +155,7 @@ public final class AdminClient {
 
         /** The sentence in an error that was answered. It may quote names from other servers. */
         public String complaint() {
-            return OutputLines.printable(message());
+            return TextSanitizer.printable(message());
         }
 
         private String message() {

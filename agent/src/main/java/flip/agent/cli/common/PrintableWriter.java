@@ -1,6 +1,6 @@
 package flip.agent.cli.common;
 
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.regex.Matcher;
@@ -26,10 +26,10 @@ public final class PrintableWriter extends Writer {
         String text = new String(characters, offset, length);
         int done = 0;
         for (Matcher own = OWN.matcher(text); own.find(); done = own.end()) {
-            target.write(OutputLines.printableJson(text.substring(done, own.start())));
+            target.write(TextSanitizer.printableJson(text.substring(done, own.start())));
             target.write(own.group());
         }
-        target.write(OutputLines.printableJson(text.substring(done)));
+        target.write(TextSanitizer.printableJson(text.substring(done)));
     }
 
     @Override

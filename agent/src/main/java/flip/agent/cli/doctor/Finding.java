@@ -1,7 +1,7 @@
 package flip.agent.cli.doctor;
 
 import com.google.gson.annotations.SerializedName;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 
 /**
  * The result of one check of a host.
@@ -14,9 +14,9 @@ import flip.agent.script.OutputLines;
 record Finding(Level level, String check, String found, String remedy) {
     Finding {
         // Names may come from other servers, and go to a terminal.
-        check = OutputLines.printable(check);
-        found = OutputLines.printable(found);
-        remedy = OutputLines.printable(remedy);
+        check = TextSanitizer.printable(check);
+        found = TextSanitizer.printable(found);
+        remedy = TextSanitizer.printable(remedy);
     }
 
     /** Whether something is wrong. */

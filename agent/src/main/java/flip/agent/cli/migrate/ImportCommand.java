@@ -7,7 +7,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.json.Problem;
 import flip.agent.dump.PrivateFile;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -155,6 +155,6 @@ public final class ImportCommand implements Callable<Integer> {
 
     private static CommandFailed failed(String why) {
         return new CommandFailed(
-                ExitCode.FAILED, OutputLines.printableJson(why) + "\nno file is written");
+                ExitCode.FAILED, TextSanitizer.printableJson(why) + "\nno file is written");
     }
 }

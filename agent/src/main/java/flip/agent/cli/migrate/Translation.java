@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import flip.agent.config.SharedSecrets;
-import flip.agent.script.OutputLines;
+import flip.agent.host.TextSanitizer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class Translation {
 
     /** Names something that flip does in another way, or not at all. */
     void note(String what, String instead) {
-        notes.add(OutputLines.printableJson(what + ": " + instead));
+        notes.add(TextSanitizer.printableJson(what + ": " + instead));
     }
 
     Set<String> notes() {

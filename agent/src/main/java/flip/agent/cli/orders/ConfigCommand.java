@@ -14,8 +14,8 @@ import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problems;
 import flip.agent.host.ShellWords;
+import flip.agent.host.TextSanitizer;
 import flip.agent.script.OfferedPrograms;
-import flip.agent.script.OutputLines;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import java.io.IOException;
@@ -87,7 +87,7 @@ final class ConfigCommand implements Callable<Integer> {
         try {
             String old = ConfigurationFile.text(file);
             String text =
-                    OutputLines.printableJson(
+                    TextSanitizer.printableJson(
                             new ConfigEdit(old).clusterPartOf(report.configuration()).text());
             requireSameDataDir(old, text, report);
             requireSameId(old, text, report);
@@ -175,7 +175,7 @@ final class ConfigCommand implements Callable<Integer> {
             throw new CommandFailed(
                     ExitCode.FAILED,
                     "cannot save: "
-                            + OutputLines.printable(String.valueOf(e.getMessage()))
+                            + TextSanitizer.printable(String.valueOf(e.getMessage()))
                             + " Read `flip config`, and mend it with `flip apply`");
         }
     }
@@ -188,7 +188,7 @@ final class ConfigCommand implements Callable<Integer> {
             PrintWriter err = spec.commandLine().getErr();
             err.println(
                     "These programs are new in the file. Once it is saved, they may run as root:");
-            added.forEach(line -> err.println("  " + OutputLines.printable(line)));
+            added.forEach(line -> err.println("  " + TextSanitizer.printable(line)));
             consent.require("Do you know and trust each of them?");
         }
     }

@@ -1,0 +1,26 @@
+package flip.agent.driver;
+
+import java.time.Duration;
+
+/**
+ * State of one driver at one moment.
+ *
+ * @param phase stage in the life of its process
+ * @param age time since its process said hello, or since the last process ended; zero before that
+ * @param pid id of its process; 0 without one
+ * @param capabilities the words of its hello
+ * @param hasLastWill whether the driver has confirmed a last will
+ * @param problem why it is not ready; empty when it is
+ */
+public record DriverStatus(
+        Supervisor.Phase phase,
+        Duration age,
+        long pid,
+        String capabilities,
+        boolean hasLastWill,
+        String problem) {
+    /** Returns whether the driver takes requests. */
+    public boolean isReady() {
+        return phase == Supervisor.Phase.READY;
+    }
+}
