@@ -1,5 +1,7 @@
 /**
- * The agent: the process that runs a node, and connects it with network, disk, scripts and drivers.
+ * The entry point. It wires the other packages together, and ends the process.
+ *
+ * <p>May use every package of the agent, and the core. No other package may use it.
  */
 @NullMarked
 package flip.agent;

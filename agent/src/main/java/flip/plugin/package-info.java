@@ -1,4 +1,8 @@
-/** The interface of plugins (docs/reference/plugins.md). */
+/**
+ * The interface of plugins (docs/reference/plugins.md).
+ *
+ * <p>May use only the JDK.
+ */
 @NullMarked
 package flip.plugin;
 

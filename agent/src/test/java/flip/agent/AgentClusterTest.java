@@ -3,7 +3,7 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import flip.agent.admin.StatusReport;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.Commands;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;

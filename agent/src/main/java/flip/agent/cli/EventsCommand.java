@@ -2,7 +2,7 @@ package flip.agent.cli;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import flip.agent.admin.PastEvent;
+import flip.agent.api.PastEvent;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;

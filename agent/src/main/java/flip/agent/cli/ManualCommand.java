@@ -2,7 +2,7 @@ package flip.agent.cli;
 
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.FlipVersion;
+import flip.agent.os.FlipVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package flip.agent.cli;
 
 import com.google.gson.Gson;
-import flip.agent.admin.RecoveryReport;
+import flip.agent.api.RecoveryReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;

@@ -10,7 +10,7 @@ import flip.agent.config.AgreedCatalogReader;
 import flip.agent.disk.DataDir;
 import flip.agent.disk.DataDirRefused;
 import flip.agent.driver.DriverRegistry;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptRunner;

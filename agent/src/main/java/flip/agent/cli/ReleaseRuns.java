@@ -4,7 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multimaps;
 import flip.agent.driver.DriverRegistry;
-import flip.agent.health.Plugins;
+import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.systems.Run;

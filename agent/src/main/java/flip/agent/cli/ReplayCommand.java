@@ -5,7 +5,7 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.dump.DumpRefused;
 import flip.agent.dump.Replay;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package flip.agent.cli;
 
-import flip.agent.admin.StatusReport;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;

@@ -1,12 +1,12 @@
 package flip.agent.cli;
 
 import com.google.common.base.Ascii;
-import flip.agent.admin.StatusReport;
-import flip.agent.admin.StatusReport.DatumReport;
-import flip.agent.admin.StatusReport.DriverReport;
-import flip.agent.admin.StatusReport.Health;
-import flip.agent.admin.StatusReport.LayersReport;
-import flip.agent.admin.StatusReport.ServerReport;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DatumReport;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.StatusReport.Health;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;

@@ -14,6 +14,7 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.os.HostSyntax;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.SystemSpec;

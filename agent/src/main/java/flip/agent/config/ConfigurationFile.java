@@ -5,6 +5,7 @@ import com.google.common.io.ByteStreams;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.os.FileAccess;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
@@ -140,7 +141,7 @@ public final class ConfigurationFile {
         }
         Server here = catalog.get().configuration().roster().find(self).orElseThrow();
         boolean alone = DefaultPaths.isAlone(catalog.get(), self);
-        Path usual = DefaultPaths.dataDir(DefaultPaths.folder(path), self, alone);
+        Path usual = DefaultPaths.dataDir(FileAccess.folderOf(path), self, alone);
         Path dataDir = own.dataDir().orElse(usual);
         HostSafety safety = new HostSafety(file, path);
         safety.checkDataDir(dataDir);
@@ -149,7 +150,7 @@ public final class ConfigurationFile {
         if (!dataDir.equals(socket.getParent())) {
             safety.checkSocket(socket);
         }
-        file.path("key_file", DefaultPaths.folder(path)).ifPresent(safety::checkKeyFile);
+        file.path("key_file", FileAccess.folderOf(path)).ifPresent(safety::checkKeyFile);
         safety.checkPrograms(own.scriptsDirs());
         return Optional.of(
                 new Settings(

@@ -3,6 +3,8 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.agent.config.json.Json;
+import flip.agent.os.FileAccess;
+import flip.agent.os.HostSyntax;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
@@ -31,12 +33,6 @@ public final class DefaultPaths {
         } catch (InvalidPathException e) {
             return Optional.empty();
         }
-    }
-
-    /** Folder of a file, even if the file is named without one. */
-    public static Path folder(Path file) {
-        return Optional.ofNullable(file.toAbsolutePath().normalize().getParent())
-                .orElse(Path.of("/"));
     }
 
     /**
@@ -80,7 +76,7 @@ public final class DefaultPaths {
      * trusted, because the scripts in them run as the user of the agent.
      */
     static ScriptsDirs scriptsDirs(Path file) {
-        Path folder = folder(file);
+        Path folder = FileAccess.folderOf(file);
         ImmutableSet.Builder<Integer> owners = ImmutableSet.builder();
         owners.add(ROOT);
         FileAccess.owner(Path.of("/proc/self")).ifPresent(owners::add);

@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.os.FileAccess;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,10 +18,10 @@ public record FallbackPaths(
     /** Default paths of this file. */
     static FallbackPaths usual(Path file) {
         return new FallbackPaths(
-                DefaultPaths.folder(file),
+                FileAccess.folderOf(file),
                 Optional.empty(),
                 DefaultPaths.scriptsDirs(file),
-                DefaultPaths.folder(file).resolve("plugins"));
+                FileAccess.folderOf(file).resolve("plugins"));
     }
 
     /** Paths in the file, with defaults for those that are missing or wrong. */

@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import com.google.common.net.InetAddresses;
+import flip.agent.os.HostSyntax;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 

@@ -6,6 +6,8 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.os.FileAccess;
+import flip.agent.os.HostSyntax;
 import flip.membership.protocol.Server;
 import flip.systems.catalog.Program;
 import java.nio.file.Path;
@@ -60,7 +62,7 @@ final class HostSafety {
      * Even in a sticky folder, another user could make the socket first, and answer for the agent.
      */
     void checkSocket(Path socket) {
-        FileAccess.openPart(DefaultPaths.folder(socket), path)
+        FileAccess.openPart(FileAccess.folderOf(socket), path)
                 .ifPresent(
                         open ->
                                 file.problems()

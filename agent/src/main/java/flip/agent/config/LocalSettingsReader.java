@@ -6,6 +6,8 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
+import flip.agent.os.FileAccess;
+import flip.agent.os.HostSyntax;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,7 +35,7 @@ final class LocalSettingsReader {
     LocalSettingsReader(JsonFields file, Path path) {
         this.file = file;
         this.path = path;
-        this.folder = DefaultPaths.folder(path);
+        this.folder = FileAccess.folderOf(path);
     }
 
     /** Settings that do not depend on which server this is. */

@@ -4,7 +4,8 @@ import com.google.common.collect.ImmutableList;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
-import flip.agent.host.ShellWords;
+import flip.agent.os.FileAccess;
+import flip.agent.os.ShellWords;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ final class SecretsReader {
         String key = found.get(0);
         checkAccess(path, key, !key.equals("key_file"));
         if (key.equals("key_file")) {
-            return file.path(key, DefaultPaths.folder(path)).flatMap(this::fromFile);
+            return file.path(key, FileAccess.folderOf(path)).flatMap(this::fromFile);
         }
         return key.equals("key")
                 ? file.text(key, REMEDY).map(text -> checked(text, file.place(key)))

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
+import flip.agent.os.HostSyntax;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.HealthCheck.Kind;

@@ -1,5 +1,6 @@
 package flip.agent.config;
 
+import flip.agent.os.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
+import flip.agent.os.HostSyntax;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DataGroup;

@@ -1,4 +1,8 @@
-/** The configuration file as typed values. Each problem in it is reported with its position. */
+/**
+ * The configuration file as typed values. Each problem in it is reported with its position.
+ *
+ * <p>May use the core, {@code os} and {@code config.json}.
+ */
 @NullMarked
 package flip.agent.config;
 

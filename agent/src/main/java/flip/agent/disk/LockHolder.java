@@ -1,6 +1,6 @@
 package flip.agent.disk;
 
-import flip.agent.host.ShellWords;
+import flip.agent.os.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package flip.agent.disk;
 
 import com.google.common.collect.ImmutableSet;
-import flip.agent.config.FileAccess;
+import flip.agent.os.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

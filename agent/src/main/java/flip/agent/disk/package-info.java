@@ -2,6 +2,8 @@
  * The disk: the file with the persistent state, the lock on its folder, and the thread that writes.
  *
  * <p>This package stores bytes, and knows nothing of their meaning.
+ *
+ * <p>May use the core and {@code os}.
  */
 @NullMarked
 package flip.agent.disk;

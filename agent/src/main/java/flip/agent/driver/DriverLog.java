@@ -1,6 +1,6 @@
 package flip.agent.driver;
 
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

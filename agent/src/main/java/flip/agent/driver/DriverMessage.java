@@ -2,7 +2,7 @@ package flip.agent.driver;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import flip.membership.protocol.Message;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * One line from a driver (docs/reference/driver.md) or from the address watch
  * (docs/reference/watch.md), and the spelling of names in lines.
  */
-sealed interface DriverMessage {
+public sealed interface DriverMessage {
     /** The program is ready. The words say what it can do. */
     record Hello(long version, String words) implements DriverMessage {}
 

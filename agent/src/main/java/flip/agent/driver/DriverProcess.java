@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * One process of a driver or of the address watch. Lines are limited in both directions. A thread
  * of its own writes to the process, so a hung process blocks no caller.
  */
-final class DriverProcess {
+public final class DriverProcess {
     /** Longest line of the protocol, as docs/reference/driver.md says. The rest is cut off. */
     static final int LONGEST_LINE_BYTES = 1 << 20;
 

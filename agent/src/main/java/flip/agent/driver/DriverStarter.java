@@ -1,9 +1,9 @@
 package flip.agent.driver;
 
-import flip.agent.config.FileAccess;
 import flip.agent.disk.DataDirRefused;
 import flip.agent.disk.SideFile;
-import flip.agent.host.TemporaryFolder;
+import flip.agent.os.FileAccess;
+import flip.agent.os.TemporaryFolder;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;
 import flip.agent.script.StartFailure;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts processes of one resident program. Callers hold no lock, because a disk may not answer.
  */
-final class DriverStarter {
+public final class DriverStarter {
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
@@ -41,7 +41,7 @@ final class DriverStarter {
      */
     private Optional<Path> elsewhere = Optional.empty();
 
-    DriverStarter(String name, ScriptFolders folders, Path dataDir) {
+    public DriverStarter(String name, ScriptFolders folders, Path dataDir) {
         this.name = name;
         this.folders = folders;
         this.dataDir = dataDir.toAbsolutePath();
@@ -64,7 +64,7 @@ final class DriverStarter {
     }
 
     /** Starts a program that locks nothing. Throws as above. */
-    DriverProcess startUnlocked() throws IOException {
+    public DriverProcess startUnlocked() throws IOException {
         return start(program(), Optional.empty());
     }
 

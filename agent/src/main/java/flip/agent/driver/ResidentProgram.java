@@ -6,7 +6,7 @@ import java.util.List;
  * Protocol of one resident program: what it is told, and what its lines mean. A {@link Supervisor}
  * runs the process, calls this object under its lock, and then does what {@link #due} returns.
  */
-interface ResidentProgram {
+public interface ResidentProgram {
     /** Whether a process should run. */
     enum Need {
         /** A process that runs should end. */

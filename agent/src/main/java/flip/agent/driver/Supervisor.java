@@ -2,7 +2,7 @@ package flip.agent.driver;
 
 import flip.agent.driver.ResidentProgram.Need;
 import flip.agent.driver.ResidentProgram.Order;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import flip.agent.script.Deadline;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.StartFailure;
@@ -96,7 +96,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
      * @param name name of the program, for sentences
      * @param starter tries to start a process; it may be slow, and has a thread of its own
      */
-    Supervisor(
+    public Supervisor(
             String name,
             P program,
             Callable<DriverProcess> starter,
@@ -112,20 +112,20 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     }
 
     /** Calls the program, and does what follows from that. */
-    synchronized void tell(Consumer<P> verb) {
+    public synchronized void tell(Consumer<P> verb) {
         verb.accept(program);
         step();
     }
 
     /** Calls the program for a result, and does what follows from that. */
-    synchronized <T> T ask(Function<P, T> verb) {
+    public synchronized <T> T ask(Function<P, T> verb) {
         T result = verb.apply(program);
         step();
         return result;
     }
 
     /** Closes the input of the process for good, so that it ends by itself. */
-    synchronized Optional<DriverProcess> close(Consumer<P> last) {
+    public synchronized Optional<DriverProcess> close(Consumer<P> last) {
         closed = true;
         phase = Phase.ENDING;
         last.accept(program);

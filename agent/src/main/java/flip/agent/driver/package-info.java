@@ -1,4 +1,9 @@
-/** Resident programs that hold data for the agent: drivers, and the address watch. */
+/**
+ * Drivers: resident programs that hold data for the agent. Their line protocol and their
+ * supervision.
+ *
+ * <p>May use the core, {@code os}, {@code script} and {@code disk}.
+ */
 @NullMarked
 package flip.agent.driver;
 

@@ -1,8 +1,8 @@
 package flip.agent.dump;
 
-import flip.agent.config.FlipVersion;
 import flip.agent.dump.DumpFile.Heading;
 import flip.agent.dump.DumpFile.Step;
+import flip.agent.os.FlipVersion;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;

@@ -3,7 +3,7 @@ package flip.agent.dump;
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;

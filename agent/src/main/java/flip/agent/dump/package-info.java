@@ -1,4 +1,8 @@
-/** Recording of a node, for a replay of what went wrong. */
+/**
+ * Recording of a node, for a replay of what went wrong.
+ *
+ * <p>May use the core and {@code os}.
+ */
 @NullMarked
 package flip.agent.dump;
 

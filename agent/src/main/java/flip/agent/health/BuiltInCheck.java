@@ -2,8 +2,8 @@ package flip.agent.health;
 
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
-import flip.agent.host.HostNames;
-import flip.agent.host.Interfaces;
+import flip.agent.os.HostNames;
+import flip.agent.os.Interfaces;
 import flip.systems.catalog.HealthCheck;
 import java.io.IOException;
 import java.net.URI;

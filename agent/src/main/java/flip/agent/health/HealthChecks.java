@@ -1,5 +1,6 @@
 package flip.agent.health;
 
+import flip.agent.hooks.NodeAccess;
 import flip.membership.protocol.Fitness;
 import flip.systems.Event;
 import flip.systems.RunOutcome;

@@ -1,6 +1,6 @@
 package flip.agent.health;
 
-import flip.agent.host.HostNames;
+import flip.agent.os.HostNames;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

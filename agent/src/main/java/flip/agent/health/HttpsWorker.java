@@ -2,7 +2,8 @@ package flip.agent.health;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,5 +1,6 @@
 package flip.agent.health;
 
+import flip.agent.os.Threads;
 import flip.systems.catalog.HealthCheck;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

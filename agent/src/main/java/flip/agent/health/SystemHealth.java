@@ -1,5 +1,6 @@
 package flip.agent.health;
 
+import flip.agent.os.Threads;
 import flip.membership.protocol.Fitness;
 import flip.systems.Event;
 import java.time.Duration;

@@ -1,4 +1,8 @@
-/** Health checks, checks of data, hooks and plugins (docs/guides/health.md). */
+/**
+ * Runs health checks, and reports their results to the node (docs/guides/health.md).
+ *
+ * <p>May use the core, {@code os} and {@code hooks}.
+ */
 @NullMarked
 package flip.agent.health;
 

@@ -1,7 +1,7 @@
 package flip.agent.net;
 
 import com.google.common.net.InetAddresses;
-import flip.agent.host.HostNames;
+import flip.agent.os.HostNames;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,8 @@
 /**
- * The network: sealed datagrams, and sealed frames over TCP for payloads that are too long for one.
+ * The network: sealed datagrams, sealed frames over TCP for long payloads, and the addresses of the
+ * other servers.
  *
- * <p>This package carries bytes, and knows nothing of their meaning.
+ * <p>May use the core and {@code os}.
  */
 @NullMarked
 package flip.agent.net;

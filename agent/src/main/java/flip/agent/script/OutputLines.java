@@ -1,6 +1,6 @@
 package flip.agent.script;
 
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package flip.agent.script;
 
-import flip.agent.host.ShellWords;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.ShellWords;
+import flip.agent.os.TextSanitizer;
 import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.nio.file.Files;

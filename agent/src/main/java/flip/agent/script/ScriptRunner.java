@@ -1,7 +1,7 @@
 package flip.agent.script;
 
 import flip.agent.config.Guarantees;
-import flip.agent.host.TemporaryFolder;
+import flip.agent.os.TemporaryFolder;
 import flip.systems.RunOutcome;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,6 +1,6 @@
 package flip.agent.script;
 
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -2,11 +2,11 @@ package flip.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.agent.admin.AdminServer;
-import flip.agent.admin.ConfigReport;
-import flip.agent.admin.FakeAgent;
+import flip.agent.api.ConfigReport;
+import flip.agent.api.FakeAgent;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigEdit;
+import flip.agent.http.AdminServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,10 +3,10 @@ package flip.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
-import flip.agent.admin.AdminRefused;
-import flip.agent.admin.AdminServer;
-import flip.agent.admin.FakeAgent;
-import flip.agent.admin.PastEvent;
+import flip.agent.api.FakeAgent;
+import flip.agent.api.PastEvent;
+import flip.agent.http.AdminRefused;
+import flip.agent.http.AdminServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package flip.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.agent.admin.AdminServer;
-import flip.agent.admin.AdminSource;
-import flip.agent.admin.FakeAgent;
-import flip.agent.admin.RecoveryReport;
+import flip.agent.api.AdminSource;
+import flip.agent.api.FakeAgent;
+import flip.agent.api.RecoveryReport;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.http.AdminServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

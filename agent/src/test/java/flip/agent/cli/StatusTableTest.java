@@ -2,9 +2,9 @@ package flip.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.agent.admin.Reports;
-import flip.agent.admin.StatusReport;
-import flip.agent.admin.StatusReport.Health;
+import flip.agent.api.Reports;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.Health;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import org.junit.jupiter.api.Test;

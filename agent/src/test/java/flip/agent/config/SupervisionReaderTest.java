@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.cli.Commands;
-import flip.agent.health.ProgramRunner;
+import flip.agent.hooks.ProgramRunner;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptFolders;
 import flip.systems.catalog.Catalog;

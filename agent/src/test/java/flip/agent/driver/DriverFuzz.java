@@ -1,6 +1,7 @@
 package flip.agent.driver;
 
 import com.google.common.collect.ImmutableSortedMap;
+import flip.agent.address.AddressWatch;
 import flip.agent.fuzz.Limits;
 import flip.agent.script.ProcessThreads;
 import flip.systems.Run;

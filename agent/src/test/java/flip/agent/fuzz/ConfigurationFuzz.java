@@ -1,7 +1,7 @@
 package flip.agent.fuzz;
 
 import com.google.common.collect.ImmutableList;
-import flip.agent.admin.PlanPreview;
+import flip.agent.api.PlanPreview;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;

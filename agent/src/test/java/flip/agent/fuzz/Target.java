@@ -1,14 +1,14 @@
 package flip.agent.fuzz;
 
-import flip.agent.FilesFuzz;
-import flip.agent.admin.AdminFuzz;
 import flip.agent.cli.migrate.ImportFuzz;
+import flip.agent.control.OrderFuzz;
 import flip.agent.disk.PromiseFuzz;
 import flip.agent.driver.DriverFuzz;
 import flip.agent.health.CheckFuzz;
+import flip.agent.http.AdminFuzz;
 import flip.agent.net.SealedFuzz;
-import flip.agent.orders.OrderFuzz;
 import flip.agent.script.OutputFuzz;
+import flip.agent.telemetry.FilesFuzz;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package flip.agent.health;
 
 import flip.agent.fuzz.Limits;
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -1,4 +1,8 @@
-/** Checkers of the invariants, one class for each. */
+/**
+ * Checkers of the invariants, one class for each.
+ *
+ * <p>May use the core.
+ */
 @NullMarked
 package flip.lab.check;
 

@@ -1,4 +1,8 @@
-/** Bytes of messages and of the persistent state. */
+/**
+ * Bytes of messages and of the persistent state.
+ *
+ * <p>May use {@code protocol}.
+ */
 @NullMarked
 package flip.membership.wire;
 

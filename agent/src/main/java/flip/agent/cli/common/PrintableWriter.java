@@ -1,6 +1,6 @@
 package flip.agent.cli.common;
 
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.regex.Matcher;

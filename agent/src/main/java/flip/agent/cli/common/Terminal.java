@@ -1,6 +1,6 @@
 package flip.agent.cli.common;
 
-import flip.agent.host.SystemPrograms;
+import flip.agent.os.SystemPrograms;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -3,7 +3,7 @@ package flip.agent.cli.demo;
 import com.google.common.net.InetAddresses;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import flip.agent.admin.StatusReport;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.net.FreePort;

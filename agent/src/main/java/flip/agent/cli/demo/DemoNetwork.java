@@ -1,7 +1,7 @@
 package flip.agent.cli.demo;
 
 import com.google.gson.JsonObject;
-import flip.agent.admin.StatusReport;
+import flip.agent.api.StatusReport;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package flip.agent.cli.demo;
 
-import flip.agent.admin.StatusReport;
-import flip.agent.admin.StatusReport.Health;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.Health;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.TextColors;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package flip.agent.cli.demo;
 
 import com.google.gson.JsonObject;
-import flip.agent.admin.StatusReport;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CommandFailed;
-import flip.agent.host.SystemPrograms;
+import flip.agent.os.SystemPrograms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package flip.agent.cli.doctor;
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.gson.GsonBuilder;
-import flip.agent.admin.StatusReport;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;

@@ -1,7 +1,7 @@
 package flip.agent.cli.doctor;
 
 import com.google.gson.annotations.SerializedName;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 
 /**
  * The result of one check of a host.

@@ -3,8 +3,8 @@ package flip.agent.cli.doctor;
 import static java.util.stream.Collectors.joining;
 
 import flip.agent.config.WatchedAddresses;
-import flip.agent.host.Interfaces;
-import flip.agent.host.ShellWords;
+import flip.agent.os.Interfaces;
+import flip.agent.os.ShellWords;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
 import java.net.InetAddress;

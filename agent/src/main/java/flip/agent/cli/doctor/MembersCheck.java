@@ -1,11 +1,11 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.admin.StatusReport;
-import flip.agent.admin.StatusReport.ServerReport;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.config.Settings;
-import flip.agent.host.HostNames;
 import flip.agent.net.ListenAddress;
+import flip.agent.os.HostNames;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import java.io.IOException;

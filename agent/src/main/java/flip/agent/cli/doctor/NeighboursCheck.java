@@ -2,7 +2,7 @@ package flip.agent.cli.doctor;
 
 import com.google.common.base.Splitter;
 import flip.agent.config.WatchedAddresses;
-import flip.agent.host.SystemPrograms;
+import flip.agent.os.SystemPrograms;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.net.DatagramPacket;

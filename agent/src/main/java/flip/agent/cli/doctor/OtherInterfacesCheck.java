@@ -4,7 +4,7 @@ import static com.google.common.collect.ImmutableSetMultimap.toImmutableSetMulti
 
 import com.google.common.collect.ImmutableSetMultimap;
 import flip.agent.config.WatchedAddresses.Watched;
-import flip.agent.host.Interfaces;
+import flip.agent.os.Interfaces;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -1,7 +1,7 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.config.DefaultPaths;
 import flip.agent.config.Settings;
+import flip.agent.os.FileAccess;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class SandboxCheck {
                 systems.stream()
                         .flatMap(spec -> Stream.of(Verb.values()).map(spec.tool()::name))
                         .toList(),
-                List.of(settings.dataDir(), DefaultPaths.folder(settings.adminSocket())));
+                List.of(settings.dataDir(), FileAccess.folderOf(settings.adminSocket())));
     }
 
     /** Warnings for a unit, by the output of {@code systemctl show}. */

@@ -1,7 +1,7 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.admin.StatusReport;
-import flip.agent.host.SystemPrograms;
+import flip.agent.api.StatusReport;
+import flip.agent.os.SystemPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.admin.StatusReport;
-import flip.agent.admin.StatusReport.DriverReport;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.config.AgreedCatalogReader;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
 import flip.agent.config.ToolReader;
 import flip.agent.config.WatchedAddresses;
-import flip.agent.host.SystemPrograms;
+import flip.agent.os.SystemPrograms;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;

@@ -10,11 +10,11 @@ import com.google.common.net.InetAddresses;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
-import flip.agent.config.DefaultPaths;
 import flip.agent.config.HostAddress;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.SharedSecrets;
 import flip.agent.config.json.Problem;
+import flip.agent.os.FileAccess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -155,7 +155,7 @@ public final class InitCommand implements Callable<Integer> {
 
     /** A new file beside the target, which only its owner may read. */
     private static Path draft(Path target) throws IOException {
-        Path folder = DefaultPaths.folder(target);
+        Path folder = FileAccess.folderOf(target);
         if (!Files.exists(folder)) {
             Files.createDirectory(
                     folder,

@@ -7,7 +7,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.json.Problem;
 import flip.agent.dump.PrivateFile;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;

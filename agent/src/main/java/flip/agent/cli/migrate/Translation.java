@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import flip.agent.config.SharedSecrets;
-import flip.agent.host.TextSanitizer;
+import flip.agent.os.TextSanitizer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

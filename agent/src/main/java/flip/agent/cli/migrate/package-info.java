@@ -1,4 +1,9 @@
-/** The command {@code flip import}. */
+/**
+ * The command {@code flip import}.
+ *
+ * <p>May use the core, {@code os}, {@code cli.common}, {@code config}, {@code config.json} and
+ * {@code dump}.
+ */
 @NullMarked
 package flip.agent.cli.migrate;
 

@@ -1,6 +1,6 @@
 package flip.agent.cli.orders;
 
-import flip.agent.admin.OrderAnswer;
+import flip.agent.api.OrderAnswer;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.AgreedCatalogReader;

@@ -1,10 +1,10 @@
 package flip.agent.cli.orders;
 
-import flip.agent.admin.OrderAnswer;
-import flip.agent.admin.OrderRequest;
+import flip.agent.api.OrderAnswer;
+import flip.agent.api.OrderRequest;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.host.ShellWords;
+import flip.agent.os.ShellWords;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

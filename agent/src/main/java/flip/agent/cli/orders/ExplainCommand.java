@@ -1,6 +1,6 @@
 package flip.agent.cli.orders;
 
-import flip.agent.admin.Explanation;
+import flip.agent.api.Explanation;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;

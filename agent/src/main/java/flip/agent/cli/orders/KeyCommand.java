@@ -1,6 +1,6 @@
 package flip.agent.cli.orders;
 
-import flip.agent.admin.KeyReport;
+import flip.agent.api.KeyReport;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;

@@ -1,7 +1,7 @@
 package flip.agent.cli.orders;
 
-import flip.agent.admin.Answers;
-import flip.agent.admin.OrderAnswer;
+import flip.agent.api.Answers;
+import flip.agent.api.OrderAnswer;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;

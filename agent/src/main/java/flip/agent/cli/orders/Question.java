@@ -1,6 +1,6 @@
 package flip.agent.cli.orders;
 
-import flip.agent.admin.Answers;
+import flip.agent.api.Answers;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;

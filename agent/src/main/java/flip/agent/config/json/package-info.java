@@ -1,4 +1,8 @@
-/** JSON with positions, and the problems found in it. */
+/**
+ * JSON with positions, and the problems found in it.
+ *
+ * <p>May use the core and {@code os}.
+ */
 @NullMarked
 package flip.agent.config.json;
 

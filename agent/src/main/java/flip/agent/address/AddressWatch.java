@@ -1,0 +1,362 @@
+package flip.agent.address;
+
+import flip.agent.driver.DriverMessage;
+import flip.agent.driver.DriverProcess;
+import flip.agent.driver.DriverStarter;
+import flip.agent.driver.DriverTimeouts;
+import flip.agent.driver.ResidentProgram;
+import flip.agent.driver.Supervisor;
+import flip.agent.script.ProcessThreads;
+import flip.agent.script.ScriptFolders;
+import flip.systems.Event;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The watch on the addresses that this server holds. It is a resident program that notices when
+ * another host claims one of them, or when one is gone, and that announces them again
+ * (docs/reference/watch.md). Where it cannot run, everything else goes on. No method waits for it.
+ */
+public final class AddressWatch implements AutoCloseable {
+    /** Looked up like a script. */
+    private static final String NAME = "ip_watch";
+
+    private static final String NO_NEIGHBOURS = "neighbours";
+
+    /** Longest pause between two looks whether the watch answers. */
+    private static final Duration LOOK = Duration.ofSeconds(5);
+
+    /** Most looks without any new line before the watch counts as hung. */
+    private static final int LOOKS = 2;
+
+    /** Time until the next look while no watch runs. */
+    private static final Duration IDLE = Duration.ofHours(1);
+
+    /** Time after which no answer counts as one: nobody has the address. */
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+
+    private static final Logger log = LoggerFactory.getLogger("flip.watch");
+
+    private final Duration look;
+    private final Duration answerTimeout;
+    private final ProcessThreads threads = new ProcessThreads("flip-watch");
+    private final Supervisor<Protocol> supervisor;
+
+    // The fields below are guarded by the supervisor.
+    private final List<ResidentProgram.Order> orders = new ArrayList<>();
+
+    /** Lines that name the watched addresses, by system and datum. */
+    private final Map<String, String> watched = new TreeMap<>();
+
+    /** Questions without an answer, by system and datum. */
+    private final Map<String, Question> questions = new TreeMap<>();
+
+    private Consumer<Event> node = event -> {};
+    private Runnable linksChange = () -> {};
+    private String neighbours = NO_NEIGHBOURS;
+    private boolean wanted;
+    private volatile boolean ready;
+    private boolean isLeaseAsked;
+
+    /** End of the permission to announce. Empty before it is known. */
+    private Optional<Long> leaseUntilNanos = Optional.empty();
+
+    private long lookNanos = System.nanoTime();
+    private int misses;
+
+    /** Reason why the watch does not run although it should. */
+    private Optional<String> trouble = Optional.empty();
+
+    private record Question(String line, long askedNanos, Consumer<Optional<String>> answer) {}
+
+    /**
+     * Watch that does not run yet.
+     *
+     * @param folders in which the program is looked up
+     * @param folder in which it runs
+     */
+    public AddressWatch(ScriptFolders folders, Path folder) {
+        this(new DriverStarter(NAME, folders, folder)::startUnlocked, LOOK, ANSWER_LIMIT);
+    }
+
+    public AddressWatch(Callable<DriverProcess> starter, Duration look, Duration answerTimeout) {
+        this.look = look;
+        this.answerTimeout = answerTimeout;
+        supervisor =
+                new Supervisor<>(NAME, new Protocol(), starter, DriverTimeouts.DEFAULT, threads);
+    }
+
+    private void change(Runnable verb) {
+        supervisor.tell(protocol -> verb.run());
+    }
+
+    /** Names who is told of rivals, and of addresses that are gone. It must not block. */
+    public void tells(Consumer<Event> listener) {
+        change(() -> node = listener);
+    }
+
+    /** Names who is told when an interface of this host may have changed. It must not block. */
+    public void tellsOfLinks(Runnable listener) {
+        change(() -> linksChange = listener);
+    }
+
+    /** Says whether the watch should run. */
+    public void want(boolean it) {
+        change(
+                () -> {
+                    wanted = it;
+                    trouble = trouble.filter(why -> it);
+                });
+    }
+
+    /** Watches an address that is held here. Its config names the interface. */
+    public void watch(String system, String datum, String configJson) {
+        String name = name(system, datum);
+        String line = "watch " + name + " " + configJson;
+        change(
+                () -> {
+                    watched.put(name, line);
+                    tell(line);
+                });
+    }
+
+    /**
+     * Asks whether another host has an address that is not held here. The answer is the hardware
+     * address of that host. It is empty if there is none, and when nobody can be asked.
+     */
+    public void ask(
+            String system, String datum, String configJson, Consumer<Optional<String>> answer) {
+        String name = name(system, datum);
+        String line = "ask " + name + " " + configJson;
+        change(
+                () -> {
+                    if (!wanted || trouble.isPresent()) {
+                        answer.accept(Optional.empty());
+                        return;
+                    }
+                    questions.put(name, new Question(line, System.nanoTime(), answer));
+                    tell(line);
+                });
+    }
+
+    /** Watches an address no more. */
+    public void unwatch(String system, String datum) {
+        String name = name(system, datum);
+        change(
+                () -> {
+                    if (watched.remove(name) != null) {
+                        tell("unwatch " + name);
+                    }
+                });
+    }
+
+    /** Names the interfaces whose neighbours all servers should know. */
+    public void shareNeighbours(Set<String> interfaces) {
+        String line =
+                interfaces.stream()
+                        .map(it -> " " + DriverMessage.encoded(it))
+                        .collect(Collectors.joining("", NO_NEIGHBOURS, ""));
+        change(
+                () -> {
+                    if (!line.equals(neighbours)) {
+                        neighbours = line;
+                        tell(line);
+                    }
+                });
+    }
+
+    /** Passes on what the watch of another server knows. Anything else is dropped. */
+    public void contacts(String text) {
+        if (text.matches(DriverMessage.CONTACTS)) {
+            log.debug("another server knows {}", text);
+            change(() -> tell("contacts " + text));
+        }
+    }
+
+    /** Announces an address at once. */
+    public void defend(String system, String datum) {
+        change(() -> tell("defend " + name(system, datum)));
+    }
+
+    /** Announces all addresses, one after the other. */
+    public void announceAll() {
+        change(() -> tell("announce"));
+    }
+
+    /** Allows announcements for so long: no longer than this server surely owns its data. */
+    public void renew(Duration length) {
+        change(
+                () -> {
+                    long now = System.nanoTime();
+                    boolean isBack = leaseUntilNanos.filter(until -> until - now <= 0).isPresent();
+                    leaseUntilNanos = Optional.of(now + length.toNanos());
+                    tellLease(now);
+                    if (isBack) {
+                        tell("announce");
+                    }
+                });
+    }
+
+    /** Answers the question for the lease, once there is one. Each renewal would wake the watch. */
+    private void tellLease(long nowNanos) {
+        long leftMillis = (leaseUntilNanos.orElse(nowNanos) - nowNanos) / 1_000_000;
+        if (isLeaseAsked && leftMillis > 0) {
+            isLeaseAsked = false;
+            tell("renew " + leftMillis);
+        }
+    }
+
+    /** Returns whether changes of interfaces and addresses are reported. */
+    public boolean isReady() {
+        return ready;
+    }
+
+    /** Returns why the watch does not run although it should. Empty when it runs. */
+    public Optional<String> trouble() {
+        return supervisor.ask(protocol -> trouble);
+    }
+
+    @Override
+    public void close() {
+        supervisor.close(protocol -> wanted = false);
+        threads.end();
+    }
+
+    private static String name(String system, String datum) {
+        return DriverMessage.encoded(system) + " " + DriverMessage.encoded(datum);
+    }
+
+    private void tell(String line) {
+        if (ready) {
+            orders.add(new ResidentProgram.Order.Tell(line));
+        }
+    }
+
+    private void answer(String system, String datum, Optional<String> hardware) {
+        Optional.ofNullable(questions.remove(name(system, datum)))
+                .ifPresent(question -> question.answer().accept(hardware));
+    }
+
+    /** Gives up all questions that were asked before that moment. */
+    private void giveUp(long beforeNanos) {
+        if (questions.isEmpty()) {
+            return;
+        }
+        List<Question> old =
+                questions.values().stream()
+                        .filter(question -> question.askedNanos() - beforeNanos <= 0)
+                        .toList();
+        questions.values().removeAll(old);
+        old.forEach(question -> question.answer().accept(Optional.empty()));
+    }
+
+    /** What the supervisor has to know of the process. */
+    private final class Protocol implements ResidentProgram {
+        @Override
+        public Need need() {
+            return wanted ? Need.RUN : Need.NONE;
+        }
+
+        @Override
+        public void greeted(String words, long nowNanos) {
+            ready = true;
+            orders.add(new Order.Ready());
+            trouble.ifPresent(
+                    why -> log.info("it is noticed again when another host claims an address"));
+            trouble = Optional.empty();
+            misses = 0;
+            lookNanos = nowNanos + look.toNanos();
+            isLeaseAsked = true;
+            tellLease(nowNanos);
+            linksChange.run(); // Nobody saw what happened before.
+            if (!neighbours.equals(NO_NEIGHBOURS)) {
+                tell(neighbours);
+            }
+            watched.values().forEach(AddressWatch.this::tell);
+            questions.values().forEach(question -> tell(question.line()));
+        }
+
+        @Override
+        public boolean heard(DriverMessage message, long nowNanos) {
+            misses = 0;
+            if (message instanceof DriverMessage.Rival rival) {
+                node.accept(new Event.Contested(rival.system(), rival.datum(), rival.hardware()));
+            } else if (message instanceof DriverMessage.Free free) {
+                answer(free.system(), free.datum(), Optional.empty());
+            } else if (message instanceof DriverMessage.Used used) {
+                answer(used.system(), used.datum(), Optional.of(used.hardware()));
+            } else if (message instanceof DriverMessage.Gone gone) {
+                // That is no loss if it is being released.
+                if (watched.containsKey(name(gone.system(), gone.datum()))) {
+                    node.accept(
+                            new Event.Lost(
+                                    gone.system(), gone.datum(), "somebody else removed it"));
+                }
+            } else if (message instanceof DriverMessage.Lease) {
+                isLeaseAsked = true;
+                tellLease(nowNanos);
+            } else if (message instanceof DriverMessage.Contacts contacts) {
+                node.accept(new Event.ContactsFound(contacts.text()));
+            } else if (message instanceof DriverMessage.Links) {
+                linksChange.run();
+            } else if (message instanceof DriverMessage.Deaf deaf) {
+                log.warn(
+                        "nobody here notices when another host claims an address of {}: {}",
+                        DriverMessage.shown(deaf.networkInterface()),
+                        DriverMessage.shown(deaf.reason()));
+            } else if (message instanceof DriverMessage.Hears hears) {
+                log.info(
+                        "it is noticed again when another host claims an address of {}",
+                        DriverMessage.shown(hears.networkInterface()));
+            } else {
+                return message instanceof DriverMessage.Echo;
+            }
+            return true;
+        }
+
+        @Override
+        public List<Order> due(long nowNanos, String whyNotReady) {
+            if (nowNanos - lookNanos >= 0) {
+                lookNanos = nowNanos + (ready ? look : IDLE).toNanos();
+                if (ready && misses++ == LOOKS) {
+                    orders.add(new Order.Replace("does not answer", true));
+                }
+                tell("echo");
+                giveUp(nowNanos - answerTimeout.toNanos());
+            }
+            List<Order> due = List.copyOf(orders);
+            orders.clear();
+            return due;
+        }
+
+        @Override
+        public long dueNanos() {
+            return lookNanos;
+        }
+
+        @Override
+        public void gone(String reason) {
+            ready = false;
+            giveUp(System.nanoTime());
+            if (wanted) {
+                String sentence =
+                        "nobody here notices when another host claims an address: " + reason;
+                if (trouble.isEmpty()) { // Once, until it runs again.
+                    log.warn("{}", sentence);
+                }
+                trouble = Optional.of(sentence);
+            }
+        }
+    }
+}

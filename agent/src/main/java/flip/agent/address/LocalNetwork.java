@@ -1,0 +1,216 @@
+package flip.agent.address;
+
+import static com.google.common.collect.ImmutableSetMultimap.toImmutableSetMultimap;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import flip.agent.config.WatchedAddresses;
+import flip.agent.config.WatchedAddresses.Watched;
+import flip.agent.os.Interfaces;
+import flip.agent.os.ShellWords;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DatumName;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Interfaces and addresses of this host at one moment, beside those of the configuration. */
+final class LocalNetwork {
+    private final ImmutableSet<Watched> configured;
+    private final ImmutableSetMultimap<String, InetAddress> addresses;
+
+    /** Main name of each interface of the configuration that this host has. */
+    private final ImmutableMap<String, String> mainNames;
+
+    /** Interface over which the other servers reach this one; empty if that is not known. */
+    private final Optional<String> own;
+
+    private LocalNetwork(
+            ImmutableSet<Watched> configured,
+            ImmutableSetMultimap<String, InetAddress> addresses,
+            InetAddress own) {
+        this.configured = configured;
+        this.addresses = addresses;
+        this.own = addresses.inverse().get(own).stream().findFirst();
+        ImmutableMap.Builder<String, String> names = ImmutableMap.builder();
+        configured.stream()
+                .map(Watched::place)
+                .distinct()
+                .forEach(place -> Interfaces.main(place).ifPresent(main -> names.put(place, main)));
+        mainNames = names.buildOrThrow();
+    }
+
+    /**
+     * Reads the network of this host.
+     *
+     * @param own address on which this agent listens
+     */
+    static LocalNetwork read(Catalog catalog, ServerId self, InetAddress own)
+            throws SocketException {
+        ImmutableSetMultimap.Builder<String, InetAddress> here = ImmutableSetMultimap.builder();
+        ImmutableSet<Watched> configured = WatchedAddresses.all(catalog, self);
+        if (!configured.isEmpty()) {
+            for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+                each.inetAddresses().forEach(it -> here.put(each.getName(), plain(it)));
+            }
+        }
+        return new LocalNetwork(configured, here.build(), own);
+    }
+
+    /** The address without the scope, as in %eth0, that Java appends. */
+    private static InetAddress plain(InetAddress address) {
+        try {
+            return InetAddress.getByAddress(address.getAddress());
+        } catch (UnknownHostException e) {
+            throw new AssertionError("neither 4 nor 16 bytes: " + address, e);
+        }
+    }
+
+    /** Data whose address is on its interface here, whoever put it there. */
+    ImmutableSet<DatumName> present() {
+        return here().map(Watched::name).collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Data whose address is not on its interface. */
+    ImmutableSet<DatumName> absent() {
+        return Sets.difference(
+                        configured.stream()
+                                .map(Watched::name)
+                                .collect(ImmutableSet.toImmutableSet()),
+                        present())
+                .immutableCopy();
+    }
+
+    private Stream<Watched> here() {
+        return configured.stream()
+                .filter(each -> addresses.containsEntry(main(each), each.address()));
+    }
+
+    private String main(Watched each) {
+        return mainNames.getOrDefault(each.place(), each.place());
+    }
+
+    /** Interfaces whose carrier matters. */
+    ImmutableSet<String> interfaces() {
+        return Stream.concat(mainNames.values().stream(), own.stream())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Why this host cannot hold a system now, as a sentence, by the name of the system. */
+    Map<String, String> missing() {
+        ImmutableSet<String> places =
+                configured.stream()
+                        .filter(Watched::ours)
+                        .map(Watched::place)
+                        .collect(ImmutableSet.toImmutableSet());
+        ImmutableMap<String, String> reasons =
+                ImmutableMap.copyOf(Maps.asMap(places, this::reason));
+        Map<String, String> missing = new TreeMap<>();
+        for (Watched each : configured) {
+            String reason = reasons.getOrDefault(each.place(), "");
+            if (!reason.isEmpty()) {
+                String system = each.name().system();
+                missing.put(system, reason + ", which system " + system + " needs");
+            }
+        }
+        return missing;
+    }
+
+    /** Why an interface can hold nothing now; empty if it can. */
+    private String reason(String place) {
+        if (!mainNames.containsKey(place)) {
+            return "this host has no interface " + place;
+        }
+        return isCutOff() || Interfaces.hasCarrier(mainNames.getOrDefault(place, place))
+                ? ""
+                : "this host has no carrier on interface " + place;
+    }
+
+    /**
+     * Whether the others cannot reach this server. They replace it anyway. If it also asked for
+     * fewer data, it would get none for a moment after the cut, and its addresses would go to and
+     * fro.
+     */
+    private boolean isCutOff() {
+        return own.filter(it -> !Interfaces.hasCarrier(it)).isPresent();
+    }
+
+    /** Sentences about addresses that are here, and do not work as they should. */
+    ImmutableList<String> problems() {
+        ImmutableSetMultimap<InetAddress, String> expected =
+                configured.stream().collect(toImmutableSetMultimap(Watched::address, this::main));
+        ImmutableList.Builder<String> problems = ImmutableList.builder();
+        for (Watched each : configured) {
+            Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address()))
+                    .stream()
+                    .filter(name -> isHeard(each, name))
+                    .forEach(name -> problems.add(stray(each, name)));
+        }
+        // One for each interface and version of IP: the others would say the same.
+        Map<String, Watched> first = new TreeMap<>();
+        here().filter(each -> each.ours() && !each.routed())
+                .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
+        for (Watched each : first.values()) {
+            if (isMute(main(each), isIpv4(each.address()), expected.keySet())) {
+                problems.add(mute(each));
+            }
+        }
+        own.filter(it -> isCutOff())
+                .map("the other servers are not reached: no carrier on interface %s"::formatted)
+                .ifPresent(problems::add);
+        return problems.build();
+    }
+
+    /**
+     * Whether other hosts get an answer for an address that is on that interface. Load balancers
+     * have addresses on lo on purpose, and nobody answers for them.
+     */
+    private boolean isHeard(Watched each, String name) {
+        return Interfaces.answersArp(name)
+                || (isIpv4(each.address()) && Interfaces.answersForOthers(main(each)));
+    }
+
+    private static boolean isIpv4(InetAddress address) {
+        return address instanceof Inet4Address;
+    }
+
+    private static String stray(Watched each, String name) {
+        return "%s is on interface %s of this host, too, and flip does not remove it there: run `%s`"
+                .formatted(
+                        each.name(),
+                        name,
+                        ShellWords.line(
+                                "ip",
+                                "address",
+                                "del",
+                                each.address().getHostAddress(),
+                                "dev",
+                                name));
+    }
+
+    /** Whether an interface has only addresses that move, and no route leads out of it. */
+    private boolean isMute(String main, boolean ipv4, Set<InetAddress> moving) {
+        return Interfaces.answersArp(main)
+                && addresses.get(main).stream()
+                        .filter(it -> isIpv4(it) == ipv4 && !it.isLinkLocalAddress())
+                        .allMatch(moving::contains)
+                && !Interfaces.hasRoute(main, ipv4);
+    }
+
+    private static String mute(Watched each) {
+        return "%s may answer nobody, because no route leads out of interface %s: give the interface an address of its own, or set `prefix`"
+                .formatted(each.name(), each.place());
+    }
+}

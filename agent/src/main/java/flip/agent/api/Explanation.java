@@ -1,0 +1,233 @@
+package flip.agent.api;
+
+import com.google.common.collect.Lists;
+import flip.agent.os.ShellWords;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Draft;
+import flip.systems.placement.Placement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Answer to {@code GET /v1/explain}: why a datum belongs where it does, by the last agreement.
+ *
+ * @param owners servers that should hold it
+ * @param reason one sentence
+ * @param servers all servers, in the order in which they would get it
+ * @param wouldMove a sentence for each thing that would move it
+ */
+public record Explanation(
+        String system,
+        String datum,
+        List<String> owners,
+        String reason,
+        List<Candidate> servers,
+        List<String> wouldMove) {
+    /**
+     * One server.
+     *
+     * @param role moved here, preferred, home, stand-in, copy, or none
+     * @param obstacle why it cannot have the datum, or comes after others; empty if there is none
+     */
+    public record Candidate(String server, String role, String obstacle) {}
+
+    /**
+     * Explains a datum, or a group by its name.
+     *
+     * @throws IllegalArgumentException when there is no such system or datum
+     */
+    public static Explanation of(Catalog catalog, View view, String system, String datum) {
+        SystemSpec spec = system(catalog, system);
+        DataGroup group = group(spec, datum);
+        List<ServerId> owners = Objects.requireNonNull(Placement.of(spec, view).get(group.name()));
+        // A document of an earlier version has no homes. They are those of a new cluster.
+        DataGroup dealt =
+                group.dealt().isEmpty()
+                        ? group(system(Draft.first(catalog), system), datum)
+                        : group;
+        return new Writer(catalog, view, spec, group, Placement.candidates(spec, dealt), owners)
+                .explanation(datum);
+    }
+
+    /** Finds a system, or refuses with the names of all. */
+    public static SystemSpec system(Catalog catalog, String name) {
+        return Optional.ofNullable(catalog.systems().get(name))
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "there is no system "
+                                                + name
+                                                + "; the systems are "
+                                                + catalog.systems().keySet()));
+    }
+
+    /** Finds the group of a datum, or refuses. */
+    public static DataGroup group(SystemSpec spec, String datum) {
+        return spec.groupOf(datum)
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "system "
+                                                + spec.name()
+                                                + " has no datum "
+                                                + datum
+                                                + "; `flip status` lists them"));
+    }
+
+    private record Writer(
+            Catalog catalog,
+            View view,
+            SystemSpec spec,
+            DataGroup group,
+            List<ServerId> order,
+            List<ServerId> owners) {
+        Explanation explanation(String datum) {
+            List<Candidate> servers = new ArrayList<>();
+            order.forEach(it -> servers.add(new Candidate(it.value(), role(it), obstacle(it))));
+            catalog.configuration().roster().ids().stream()
+                    .filter(it -> !order.contains(it))
+                    .forEach(
+                            it ->
+                                    servers.add(
+                                            new Candidate(
+                                                    it.value(),
+                                                    "none",
+                                                    "does not carry " + spec.name())));
+            return new Explanation(
+                    spec.name(),
+                    datum,
+                    Lists.transform(owners, ServerId::value),
+                    reason(),
+                    servers,
+                    wouldMove());
+        }
+
+        private boolean isReplicated() {
+            return spec.kind() == SystemSpec.Kind.REPLICATE;
+        }
+
+        private String role(ServerId server) {
+            if (isReplicated()) {
+                return "copy";
+            }
+            if (group.movedTo().filter(server::equals).isPresent()) {
+                return "moved here";
+            }
+            if (group.preferred().contains(server)) {
+                return "preferred";
+            }
+            return server.equals(home()) ? "home" : "stand-in";
+        }
+
+        private ServerId home() {
+            return group.dealt().isEmpty() ? order.get(0) : group.dealt().get(0);
+        }
+
+        private String obstacle(ServerId server) {
+            if (group.bar(server).isPresent()) {
+                return ConfigReport.sentence(group.bar(server).get())
+                        .substring((server + " is ").length());
+            }
+            String detail =
+                    view.remarks().stream()
+                            .filter(
+                                    it ->
+                                            it.server().equals(server)
+                                                    && it.system().equals(spec.name()))
+                            .filter(it -> it.fitness() != Fitness.FIT)
+                            .map(Remark::reason)
+                            .findFirst()
+                            .map(it -> ": " + it)
+                            .orElse("");
+            return Placement.obstacle(spec, view, server, group)
+                    .or(() -> Optional.of("perhaps becoming unfit").filter(it -> !detail.isEmpty()))
+                    .map(it -> it + detail)
+                    .orElse("");
+        }
+
+        private String reason() {
+            if (owners.isEmpty()) {
+                return "no server may have it now";
+            }
+            if (isReplicated()) {
+                return "it is on every server of the system that may have it";
+            }
+            ServerId first = order.get(0);
+            if (!owners.contains(first)) {
+                return "it stands in for " + first + ", which is " + obstacle(first);
+            }
+            return group.orders().stream()
+                    .filter(it -> it.kind() == Order.Kind.MOVE)
+                    .map(ConfigReport::sentence)
+                    .findFirst()
+                    .orElse(
+                            group.preferred().isEmpty()
+                                    ? "that is its home"
+                                    : "the configuration prefers that server");
+        }
+
+        private List<String> wouldMove() {
+            List<String> lines = new ArrayList<>();
+            if (catalog.revision().isPaused()) {
+                lines.add("nowhere before `flip resume`: flip is paused");
+            }
+            for (ServerId server : order) {
+                if (!owners.contains(server)) {
+                    lines.add("to " + server + " " + condition(server));
+                } else if (!isReplicated()) {
+                    lines.add(afterLoss(server));
+                    break;
+                }
+            }
+            if (group.movedTo().filter(to -> !to.equals(home())).isPresent()) {
+                lines.add(
+                        "to its home "
+                                + home()
+                                + " after `"
+                                + ShellWords.flip("failback", spec.name(), group.name())
+                                + "`");
+            }
+            return lines;
+        }
+
+        private String afterLoss(ServerId owner) {
+            List<String> next =
+                    PlanPreview.answer(catalog, view, List.of(owner.value()), List.of())
+                            .owners(spec.name(), group.data().get(0).id());
+            return next.isEmpty()
+                    ? "to no server if " + owner + " fails"
+                    : "to " + next.get(0) + " if " + owner + " fails, is stopped or is drained";
+        }
+
+        private String condition(ServerId server) {
+            Optional<Order> bar = group.bar(server);
+            if (bar.isPresent()) {
+                String verb = bar.get().kind() == Order.Kind.DRAIN ? "undrain" : "unban";
+                return "after `"
+                        + ShellWords.flip(
+                                verb, server.value(), bar.get().system(), bar.get().group())
+                        + "`";
+            }
+            String failback = "`" + ShellWords.flip("failback", spec.name()) + "`";
+            String wait =
+                    spec.supervision().failback().isZero()
+                            ? ""
+                            : ", and the wait of `failback` is over";
+            if (!view.isUp(server)) {
+                return "when that is up" + wait;
+            }
+            return view.fitness(server, spec.name()).compareTo(Fitness.WAITING) > 0
+                    ? "when that is fit" + wait
+                    : "after " + failback;
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package flip.agent.api;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Placement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Preview of the plan: who would hold what if some servers were down and others up. */
+public final class PlanPreview {
+    private static final Gson GSON =
+            new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
+
+    private PlanPreview() {}
+
+    /**
+     * The preview, as it is printed and sent: {@code {"systems": {NAME: {DATUM: [SERVER, ...]}}}}.
+     *
+     * @param systems owners by system and datum
+     */
+    public record Answer(SortedMap<String, SortedMap<String, List<String>>> systems) {
+        /** Owners of a datum; empty if there are none. */
+        public List<String> owners(String system, String datum) {
+            return systems.getOrDefault(system, new TreeMap<>()).getOrDefault(datum, List.of());
+        }
+
+        public String toJson() {
+            return GSON.toJson(this);
+        }
+
+        /**
+         * Reads the text of {@link #toJson}.
+         *
+         * @throws com.google.gson.JsonParseException when the text is something else
+         */
+        public static Answer fromJson(String json) {
+            Answer answer = GSON.fromJson(json, Answer.class);
+            if (answer == null || answer.systems() == null) {
+                throw new com.google.gson.JsonParseException("not a plan");
+            }
+            return answer;
+        }
+    }
+
+    /** Makes a view of this configuration in which every server is up. */
+    public static View allUp(Catalog catalog) {
+        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
+                ImmutableSortedMap.naturalOrder();
+        for (Server server : catalog.configuration().roster().servers()) {
+            serverStates.put(
+                    server.id(),
+                    new ServerState(new Incarnation(1, 1), ServerState.State.UP, server.voter()));
+        }
+        return new View(
+                1,
+                1,
+                1,
+                catalog.configuration().configVersion(),
+                Duration.ZERO,
+                catalog.configuration().quorum(),
+                serverStates.buildOrThrow(),
+                ImmutableSortedSet.of());
+    }
+
+    /**
+     * Previews the plan of this view, with some servers changed.
+     *
+     * @throws IllegalArgumentException when an id is no server's; the message lists the servers
+     */
+    public static Answer answer(Catalog catalog, View view, List<String> down, List<String> up) {
+        TreeMap<ServerId, ServerState> serverStates = new TreeMap<>(view.serverStates());
+        down.forEach(id -> set(serverStates, catalog, id, ServerState.State.DOWN));
+        up.forEach(id -> set(serverStates, catalog, id, ServerState.State.UP));
+        View changed =
+                new View(
+                        view.clusterId(),
+                        view.generation(),
+                        view.epoch(),
+                        view.configVersion(),
+                        view.longestBinding(),
+                        view.quorum(),
+                        ImmutableSortedMap.copyOf(serverStates),
+                        view.exclusions());
+        SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
+        for (SystemSpec spec : catalog.systems().values()) {
+            Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, changed);
+            SortedMap<String, List<String>> data = new TreeMap<>();
+            for (DataGroup group : spec.groups()) {
+                List<String> names =
+                        owners.getOrDefault(group.name(), ImmutableList.of()).stream()
+                                .map(ServerId::value)
+                                .toList();
+                group.data().forEach(datum -> data.put(datum.id(), names));
+            }
+            systems.put(spec.name(), data);
+        }
+        return new Answer(systems);
+    }
+
+    private static void set(
+            Map<ServerId, ServerState> serverStates,
+            Catalog catalog,
+            String id,
+            ServerState.State state) {
+        Server server =
+                catalog.configuration().roster().servers().stream()
+                        .filter(known -> known.id().value().equals(id))
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException(unknown(catalog, id)));
+        ServerState before = serverStates.get(server.id());
+        serverStates.put(
+                server.id(),
+                before == null
+                        ? new ServerState(new Incarnation(1, 1), state, server.voter())
+                        : new ServerState(before.incarnation(), state, before.voter()));
+    }
+
+    private static String unknown(Catalog catalog, String id) {
+        String known =
+                catalog.configuration().roster().ids().stream()
+                        .map(ServerId::value)
+                        .collect(Collectors.joining(", "));
+        return "there is no server " + id + "; the servers are " + known;
+    }
+}

@@ -1,0 +1,62 @@
+package flip.agent.api;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import flip.systems.NodeStatus;
+
+/**
+ * Answer to {@code /v1/recover}: the state of an operator's recovery order, as this server knows
+ * it.
+ *
+ * @param state none, asking, refused, forming or formed
+ * @param detail a sentence for people
+ * @param clusterId id of the cluster; zeros before the cluster is formed
+ */
+public record RecoveryReport(String state, String detail, String clusterId) {
+    public static final String NONE = "none";
+    public static final String ASKING = "asking";
+    public static final String REFUSED = "refused";
+    public static final String FORMING = "forming";
+    public static final String FORMED = "formed";
+
+    private static final String REFUSAL = "refused: ";
+    private static final String AGREED = "agreed: ";
+    private static final Gson GSON =
+            new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
+
+    /** Reports an order that this server refused before it asked the others. */
+    public static RecoveryReport refused(String reason) {
+        return new RecoveryReport(REFUSED, reason, "");
+    }
+
+    /** Reports the outcome of an order. The node may have started anew since. */
+    public static RecoveryReport of(String outcome, NodeStatus status) {
+        String clusterId = String.format("%016x", status.view().clusterId());
+        if (outcome.startsWith(REFUSAL)) {
+            return new RecoveryReport(REFUSED, outcome.substring(REFUSAL.length()), clusterId);
+        }
+        if (!status.view().isFormed() || outcome.startsWith(AGREED)) {
+            String waiting = status.waitingFor().orElse("all data are released first");
+            return new RecoveryReport(FORMING, waiting, clusterId);
+        }
+        return outcome.isEmpty()
+                ? new RecoveryReport(status.view().isRecovered() ? FORMED : NONE, "", clusterId)
+                : new RecoveryReport(ASKING, outcome, clusterId);
+    }
+
+    public String toJson() {
+        return GSON.toJson(this);
+    }
+
+    /**
+     * Reads the text of {@link #toJson}. Throws JsonParseException when the text is something else.
+     */
+    public static RecoveryReport fromJson(String json) {
+        RecoveryReport report = GSON.fromJson(json, RecoveryReport.class);
+        if (report == null || report.state() == null || report.detail() == null) {
+            throw new JsonParseException("the report has no state");
+        }
+        return report;
+    }
+}

@@ -1,0 +1,222 @@
+package flip.agent.api;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Answer to {@code GET /v1/status}: one server, for its operator. The agent writes it. The commands
+ * read it, and load no other class of the agent for that.
+ *
+ * @param server that reports
+ * @param agent its process
+ * @param health the verdict
+ * @param problems why the verdict is not {@link Health#HEALTHY}, a sentence each
+ * @param warnings what the operator should know although all works
+ * @param phase sweeping, running, leaving or ended
+ * @param identity random number of the server with its disk
+ * @param incarnation number of the life of that identity
+ * @param clusterId id of the cluster; zeros before the cluster is formed
+ * @param generation of the voters
+ * @param epoch of the view in force here
+ * @param settled highest epoch whose plan covers all that is held here
+ * @param configurationVersion in force here
+ * @param quorum how many voters there are, must agree, and are reached
+ * @param lease whether this server may hold data
+ * @param waitingFor why the server has not joined the cluster; empty once it has
+ * @param servers by id
+ * @param systems by name
+ * @param drivers by name
+ * @param layers what protects each system that this server carries, by its name
+ * @param counters of events since the start, by name
+ * @param disk whether the persistent state can be written
+ */
+public record StatusReport(
+        String server,
+        AgentProcess agent,
+        Health health,
+        List<String> problems,
+        List<String> warnings,
+        String phase,
+        String identity,
+        long incarnation,
+        String clusterId,
+        long generation,
+        long epoch,
+        long settled,
+        long configurationVersion,
+        Quorum quorum,
+        Lease lease,
+        String waitingFor,
+        Map<String, ServerReport> servers,
+        Map<String, SystemReport> systems,
+        Map<String, DriverReport> drivers,
+        Map<String, LayersReport> layers,
+        Map<String, Long> counters,
+        Disk disk) {
+    /** Verdict on the cluster, as this server sees it. */
+    public enum Health {
+        /** All servers are up, and each datum is where the plan says. */
+        @com.google.gson.annotations.SerializedName("healthy")
+        HEALTHY,
+        /** A quorum is reached, but something is wrong. */
+        @com.google.gson.annotations.SerializedName("degraded")
+        DEGRADED,
+        /** No quorum is reached, so nothing can be agreed. */
+        @com.google.gson.annotations.SerializedName("no_quorum")
+        NO_QUORUM
+    }
+
+    /**
+     * The agent's process.
+     *
+     * @param version of flip
+     * @param pid of the process
+     * @param uptimeMs since its start
+     */
+    public record AgentProcess(String version, long pid, long uptimeMs) {}
+
+    /**
+     * Quorum of the voters.
+     *
+     * @param need how many must agree
+     * @param have how many are reached, this server included
+     * @param voters how many there are
+     */
+    public record Quorum(int need, int have, int voters) {}
+
+    /**
+     * Lease, which permits this server to hold data.
+     *
+     * @param held whether there is one
+     * @param leftMs time until it ends
+     */
+    public record Lease(boolean held, long leftMs) {}
+
+    /**
+     * One server, as agreed and as seen from here.
+     *
+     * @param state up, down, out or unknown, as agreed
+     * @param sinceMs time since that took effect here
+     * @param incarnation as agreed
+     * @param voter whether its vote counts
+     * @param reached whether there was a round trip within ping_timeout
+     * @param silentMs time since the last round trip
+     * @param roundTripUs smoothed; 0 before the first
+     * @param leased whether the server says that it has a lease
+     * @param problems problems that the server tells all others: data_missing, detour, other_file
+     * @param settled the epoch for which the server last said that it settled; -1 for none
+     * @param suspected whether the agent suspects it, because it does not answer
+     */
+    public record ServerReport(
+            String state,
+            long sinceMs,
+            long incarnation,
+            boolean voter,
+            boolean reached,
+            long silentMs,
+            long roundTripUs,
+            boolean leased,
+            List<String> problems,
+            long settled,
+            boolean suspected) {
+        /** The server lacks data that belong to it. */
+        public static final String DATA_MISSING = "data_missing";
+    }
+
+    /**
+     * One system.
+     *
+     * @param type shard, replicate or singleton
+     * @param noQuorumPolicy freeze or stop
+     * @param data by id
+     */
+    public record SystemReport(String type, String noQuorumPolicy, Map<String, DatumReport> data) {}
+
+    /**
+     * One datum: its planned owners, and its state on this server.
+     *
+     * @param group name of the data group with which it moves
+     * @param intended servers that should hold it, by the plan
+     * @param here down, acquiring, alive, releasing, failed or unknown
+     * @param failures of its script here, in a row
+     * @param lastFailure reason of the last failure; empty after a success
+     * @param waitsFor servers that must release the datum before this one acquires it
+     */
+    public record DatumReport(
+            String group,
+            List<String> intended,
+            String here,
+            int failures,
+            String lastFailure,
+            List<String> waitsFor) {}
+
+    /**
+     * One driver.
+     *
+     * @param state gone, starting, greeted, ready or ending
+     * @param sinceMs time since its process said hello, or since the last process ended; 0 before
+     *     that
+     * @param pid of its process; 0 without one
+     * @param words abilities that it has named
+     * @param hasLastWill whether the driver has confirmed a last will
+     * @param trouble why it is not ready; empty when it is
+     */
+    public record DriverReport(
+            String state,
+            long sinceMs,
+            long pid,
+            String words,
+            boolean hasLastWill,
+            String trouble) {
+        /** State of a driver that takes requests. */
+        public static final String READY = "ready";
+    }
+
+    /**
+     * Protection of one system on this server, for the case that the agent is killed.
+     *
+     * @param driver that then releases the data by itself. Empty with scripts: the data then stay
+     *     until `flip release` runs
+     * @param lastWill whether the driver can send a last will
+     * @param kernelLease what makes the kernel stop the service when the lease ends: {@code
+     *     nftables}. {@code none} if it is configured but missing; empty if it is not configured.
+     *     {@code unknown} while data are held with former settings. {@code partly} if a config
+     *     turns it off for some data
+     */
+    public record LayersReport(String driver, boolean lastWill, String kernelLease) {
+        /** The kernel lease is configured, but the driver has none. */
+        public static final String NONE = "none";
+
+        /** The kernel lease is configured, but data may have been acquired without it. */
+        public static final String UNKNOWN = "unknown";
+
+        /** Only some data of the system have a kernel lease. */
+        public static final String PARTLY = "partly";
+    }
+
+    /**
+     * State of the disk.
+     *
+     * @param behind how many versions of the persistent state wait for the disk
+     * @param trouble why they cannot be written; empty when they can
+     */
+    public record Disk(long behind, String trouble) {}
+
+    /** The text that is sent. */
+    public String toJson() {
+        return Answers.write(this);
+    }
+
+    /**
+     * Reads the text of {@link #toJson}.
+     *
+     * @throws com.google.gson.JsonParseException when the text is something else
+     */
+    public static StatusReport fromJson(String json) {
+        StatusReport report = Answers.read(json, StatusReport.class);
+        if (report.quorum() == null || report.servers() == null || report.layers() == null) {
+            throw new com.google.gson.JsonParseException("not a status");
+        }
+        return report;
+    }
+}

@@ -1,0 +1,217 @@
+package flip.agent.control;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import flip.agent.api.AdminSource;
+import flip.agent.api.ConfigReport;
+import flip.agent.api.Explanation;
+import flip.agent.api.KeyReport;
+import flip.agent.api.OrderAnswer;
+import flip.agent.api.OrderRequest;
+import flip.agent.api.PastEvent;
+import flip.agent.api.PlanPreview;
+import flip.agent.api.RecoveryReport;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.driver.DriverStatus;
+import flip.agent.dump.StepRecorder;
+import flip.agent.os.FlipVersion;
+import flip.agent.runtime.NodeLink;
+import flip.agent.runtime.RunningNode;
+import flip.agent.telemetry.EventFile;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.Event;
+import flip.systems.NodeStatus;
+import flip.systems.catalog.Catalog;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Answers what the management socket asks. The node is asked on its own event loop. */
+public final class AgentAdminSource implements AdminSource {
+    private final long startedAt = System.nanoTime();
+    private final NodeLink link;
+    private final OrderDesk desk;
+    private final StepRecorder stepRecorder;
+    private final List<String> warnings;
+    private final Supplier<List<String>> reload;
+    private volatile Optional<EventFile> events = Optional.empty();
+    private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
+
+    /**
+     * Begins without a node.
+     *
+     * @param warnings about the configuration file at the start
+     * @param reload tells the problems of the file that was read last
+     */
+    public AgentAdminSource(
+            NodeLink link,
+            OrderDesk desk,
+            StepRecorder stepRecorder,
+            List<String> warnings,
+            Supplier<List<String>> reload) {
+        this.link = link;
+        this.desk = desk;
+        this.stepRecorder = stepRecorder;
+        this.warnings = List.copyOf(warnings);
+        this.reload = reload;
+    }
+
+    /** Takes another node, with its drivers, to answer for. */
+    public void attach(RunningNode present, Supplier<Map<String, DriverStatus>> states) {
+        drivers = states;
+        link.attach(present);
+        desk.upkeep().wake();
+    }
+
+    @Override
+    public StatusReport status() {
+        return link.ask(this::report).get();
+    }
+
+    /**
+     * Collects what a report is made of, which takes a moment. To make the report of thousands of
+     * data takes too long for the event loop, which has to renew the lease.
+     */
+    private Supplier<StatusReport> report(RunningNode present) {
+        NodeStatus status = present.node().status();
+        Catalog catalog = present.node().catalog();
+        Map<String, DriverReport> known =
+                Maps.transformValues(drivers.get(), AgentAdminSource::toReport);
+        Map<String, Long> counts = counts(present);
+        Optional<String> diskTrouble = present.node().disk().trouble();
+        List<String> troubles =
+                Stream.concat(present.hostTroubles().stream(), reload.get().stream()).toList();
+        List<String> all =
+                Stream.of(warnings, present.warnings(), desk.upkeep().warnings())
+                        .flatMap(List::stream)
+                        .toList();
+        return () ->
+                StatusReportBuilder.report(
+                        status,
+                        new StatusReportBuilder.AgentPart(
+                                new StatusReport.AgentProcess(
+                                        FlipVersion.ofJar(),
+                                        ProcessHandle.current().pid(),
+                                        (System.nanoTime() - startedAt) / 1_000_000),
+                                counts,
+                                known,
+                                SafetyLayers.of(
+                                        catalog, status.self(), known, status.outdatedSystems()),
+                                diskTrouble,
+                                troubles,
+                                all,
+                                catalog.configuration().file().version(),
+                                catalog.revision().orders()));
+    }
+
+    @Override
+    public String plan(List<String> down, List<String> up) {
+        return link.<Supplier<String>>ask(
+                        present -> {
+                            View view = present.node().view();
+                            Catalog catalog = present.node().catalog();
+                            return () -> PlanPreview.answer(catalog, view, down, up).toJson();
+                        })
+                .get();
+    }
+
+    public void attach(EventFile file) {
+        events = Optional.of(file);
+    }
+
+    @Override
+    public List<PastEvent> events(long afterId) {
+        try {
+            return events.orElseThrow().after(afterId);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public ConfigReport config() {
+        return desk.config();
+    }
+
+    @Override
+    public Explanation explain(String system, String datum) {
+        return desk.explain(system, datum);
+    }
+
+    @Override
+    public CompletableFuture<OrderAnswer> order(OrderRequest request) {
+        return desk.order(request);
+    }
+
+    @Override
+    public CompletableFuture<KeyReport> keys() {
+        return desk.keys();
+    }
+
+    @Override
+    public byte[] dump() {
+        return link.ask(present -> dumped()); // Between two steps.
+    }
+
+    private byte[] dumped() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            stepRecorder.write(bytes, FlipVersion.ofJar(), "an operator asked for it");
+        } catch (IOException e) {
+            throw new UncheckedIOException("in memory", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    @Override
+    public RecoveryReport recover(List<String> lost) {
+        ImmutableSortedSet<ServerId> ids =
+                lost.stream()
+                        .map(ServerId::new)
+                        .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
+        return link.ask(
+                present -> {
+                    Optional<String> refusal = present.node().node().whyNotRecover(ids);
+                    if (refusal.isPresent()) {
+                        return RecoveryReport.refused(refusal.get());
+                    }
+                    // In a task of its own: an error in a step must stop the agent.
+                    present.node().execute(() -> present.node().happened(new Event.Recover(ids)));
+                    return RecoveryReport.of("the order was taken", present.node().status());
+                });
+    }
+
+    @Override
+    public RecoveryReport recovery() {
+        return link.ask(
+                present ->
+                        RecoveryReport.of(
+                                present.node().node().recovery(), present.node().status()));
+    }
+
+    private static Map<String, Long> counts(RunningNode present) {
+        Map<String, Long> all = new TreeMap<>();
+        present.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
+        return all;
+    }
+
+    private static DriverReport toReport(DriverStatus status) {
+        return new DriverReport(
+                Ascii.toLowerCase(status.phase().name()),
+                status.age().toMillis(),
+                status.pid(),
+                status.capabilities(),
+                status.hasLastWill(),
+                status.problem());
+    }
+}

@@ -1,0 +1,436 @@
+package flip.agent.control;
+
+import static flip.agent.os.ShellWords.flip;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import flip.agent.api.Answers;
+import flip.agent.api.KeyReport;
+import flip.agent.api.OrderRequest;
+import flip.agent.config.Settings;
+import flip.agent.config.SharedSecrets;
+import flip.agent.config.json.Json;
+import flip.agent.config.json.JsonParser;
+import flip.agent.config.json.Problems;
+import flip.agent.disk.DataDirRefused;
+import flip.agent.disk.SideFile;
+import flip.agent.net.KeyRing;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.agent.runtime.KeyService;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.placement.Draft;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys of this server. The agreed document names the keys of the cluster by their ids. Each
+ * server fetches the secrets from the others, and keeps them in {@code data_dir}. Until a command
+ * has changed them, the keys of the file count.
+ */
+public final class ClusterKeys implements KeyService {
+    private static final String KEY = "key";
+    private static final String WITHOUT = "without";
+    private static final Logger log = LoggerFactory.getLogger("flip.orders");
+
+    private final ClusterAccess cluster;
+    private final SideFile file;
+    private final KeyExchange exchange;
+    private final boolean isTrial;
+
+    /** Secrets that were made here, and are not in force yet. */
+    private final List<String> fresh = new CopyOnWriteArrayList<>();
+
+    /** Secrets in force here, the sealing one first. */
+    private volatile List<String> secrets;
+
+    /** Secrets of the configuration file, as it was read last. They count until some are stored. */
+    private volatile List<String> configured;
+
+    private volatile boolean isStored;
+    private volatile String trouble = "";
+
+    public ClusterKeys(Settings settings, ClusterAccess cluster) {
+        this.cluster = cluster;
+        file = new SideFile(settings.dataDir().resolve("keys"));
+        isTrial = settings.isTrial();
+        configured = settings.keys().values();
+        secrets = configured;
+        exchange = new KeyExchange(settings.self(), cluster, this::secrets);
+    }
+
+    /** Reads the keys in {@code data_dir}, if there are any. */
+    public void load() throws IOException {
+        Optional<String> text = file.read();
+        if (text.isEmpty()) {
+            return;
+        }
+        if (file.makePrivate()) {
+            log.warn(
+                    "{} now has mode 600. If other users could read it before, replace the keys",
+                    file());
+        }
+        isStored = true;
+        // The parser's report of an error could quote a key, so it is not passed on.
+        List<Json> items =
+                JsonParser.parse(new Problems(file().toString(), text.get(), false))
+                        .flatMap(it -> it.as(Json.Items.class))
+                        .map(Json.Items::items)
+                        .orElse(ImmutableList.of());
+        List<String> read =
+                items.stream()
+                        .flatMap(it -> it.scalar().stream())
+                        .filter(it -> !it.isEmpty())
+                        .toList();
+        if (read.isEmpty() || read.size() != items.size() || read.size() > SharedSecrets.MOST) {
+            throw new IOException(
+                    file()
+                            + " is no list of 1 to "
+                            + SharedSecrets.MOST
+                            + " keys: copy it from another server");
+        }
+        secrets = read;
+    }
+
+    @Override
+    public KeyRing ring() {
+        return KeyRing.of(secrets);
+    }
+
+    List<String> secrets() {
+        return secrets;
+    }
+
+    Path file() {
+        return file.path().toAbsolutePath();
+    }
+
+    /** Reason why this server lacks a key of the cluster, or why a stored key is unsafe. */
+    Optional<String> problem() {
+        return Optional.of(trouble).filter(it -> !it.isEmpty()).or(this::weakKey);
+    }
+
+    @Override
+    public Optional<String> unsafeForNewCluster() {
+        return weakKey().map(found -> file() + " has a key that can be guessed: delete that file");
+    }
+
+    /** The reader of the file finds the weak keys in it. A stored one may have left the file. */
+    private Optional<String> weakKey() {
+        return secrets.stream()
+                .filter(it -> isStored && !isTrial)
+                .flatMap(
+                        it ->
+                                SharedSecrets.weakness(it)
+                                        .map(
+                                                why ->
+                                                        "the cluster accepts key %s, which %s, and can be guessed: use another, and run `%s`"
+                                                                .formatted(
+                                                                        KeyRing.id(it),
+                                                                        why,
+                                                                        flip(
+                                                                                KEY,
+                                                                                "remove",
+                                                                                KeyRing.id(it))))
+                                        .stream())
+                .findFirst();
+    }
+
+    /** Takes the keys of a file that was read again. Returns whether a restart would use them. */
+    boolean fileHas(SharedSecrets keys) {
+        configured = keys.values();
+        return !isStored;
+    }
+
+    /** Says so if a server with this file alone would use other keys than the cluster. */
+    Optional<String> warning() {
+        boolean fits = secrets.containsAll(configured) && configured.contains(secrets.get(0));
+        return Optional.of(
+                        "only `flip key` changes the keys of this cluster. The configuration file has others, for a start with an empty data_dir: "
+                                + remedy())
+                .filter(it -> isStored && !fits);
+    }
+
+    private String remedy() {
+        return "write the first key of " + file() + " into the configuration file, or its key_file";
+    }
+
+    @Override
+    public Optional<Message.Body> received(ServerId from, Message.Body body) {
+        return exchange.received(from, body);
+    }
+
+    /**
+     * Returns those of the servers whose keys do not pass the test in time, each with the reason.
+     */
+    private List<String> lagging(
+            Set<ServerId> servers, Predicate<List<String>> test, String otherwise) {
+        Predicate<List<String>> passes = theirs -> theirs != null && test.test(ids(theirs));
+        Map<ServerId, List<String>> answers =
+                exchange.ask(servers, all -> servers.stream().map(all::get).allMatch(passes));
+        return servers.stream()
+                .filter(it -> !passes.test(answers.get(it)))
+                .map(it -> it + (answers.containsKey(it) ? " " + otherwise : " does not answer"))
+                .toList();
+    }
+
+    private static List<String> ids(List<String> secrets) {
+        return List.copyOf(Lists.transform(secrets, KeyRing::id));
+    }
+
+    /** Brings the keys of this server in line with the document. Returns whether they are. */
+    synchronized boolean follow(Agreed agreed) {
+        List<String> wanted = agreed.catalog().revision().keyIds();
+        boolean hasThem = wanted.equals(ids(secrets));
+        if (wanted.isEmpty() || (hasThem && isStored && Files.exists(file.path()))) {
+            trouble = "";
+            return true;
+        }
+        if (!agreed.isLeased()) {
+            return false; // The document may be old, and the keys a newer copy.
+        }
+        if (hasThem) {
+            // They are from the configuration file, or somebody has emptied data_dir. An older
+            // configuration file must not bring a removed key back.
+            trouble = "";
+            store(secrets);
+            return trouble.isEmpty();
+        }
+        Map<String, String> known = new TreeMap<>();
+        fresh.forEach(secret -> known.put(KeyRing.id(secret), secret));
+        exchange.ask(
+                agreed.catalog().configuration().roster().ids(),
+                answers -> {
+                    answers.values()
+                            .forEach(
+                                    theirs ->
+                                            theirs.forEach(
+                                                    secret ->
+                                                            known.putIfAbsent(
+                                                                    KeyRing.id(secret), secret)));
+                    return known.keySet().containsAll(wanted);
+                });
+        known.remove(KeyRing.id(""));
+        List<String> found =
+                wanted.stream()
+                        .filter(known::containsKey)
+                        .map(known::get)
+                        .limit(SharedSecrets.MOST)
+                        .toList();
+        trouble =
+                found.size() == wanted.size()
+                        ? ""
+                        : "this server lacks the key "
+                                + Sets.difference(Set.copyOf(wanted), known.keySet())
+                                + ", and no other one sends it";
+        if (known.containsKey(wanted.get(0)) && !found.equals(secrets)) {
+            store(found);
+        }
+        return trouble.isEmpty();
+    }
+
+    private void store(List<String> found) {
+        try {
+            file.write(Answers.write(found) + "\n");
+        } catch (DataDirRefused e) {
+            trouble = "the keys of the cluster are not stored: " + e.getMessage();
+            return; // Only what survives a restart may count as there.
+        }
+        secrets = found;
+        isStored = true;
+        fresh.removeAll(found);
+        cluster.useKeys(ring());
+        log.info(
+                "this server encrypts with key {}, and accepts {}",
+                KeyRing.id(found.get(0)),
+                ids(found));
+    }
+
+    // The commands.
+
+    private List<String> inForce(Agreed agreed) {
+        List<String> named = agreed.catalog().revision().keyIds();
+        return named.isEmpty() ? ids(secrets) : named;
+    }
+
+    Change add(OrderRequest request, Agreed agreed, Draft draft) {
+        request.takes();
+        if (inForce(agreed).size() >= SharedSecrets.MOST) {
+            throw new IllegalArgumentException(
+                    "a cluster has at most " + SharedSecrets.MOST + " keys: remove one first");
+        }
+        String secret = SharedSecrets.random();
+        String id = KeyRing.id(secret);
+        if (!request.flag("dry_run")) {
+            fresh.add(secret); // An earlier one stays: its proposal may still win.
+            if (fresh.size() > SharedSecrets.MOST) {
+                fresh.remove(0);
+            }
+        }
+        draft.keys(ImmutableList.<String>builder().addAll(inForce(agreed)).add(id).build());
+        return new Change(
+                draft,
+                "key " + id + " is added",
+                flip(KEY, "remove", id),
+                "Next: `" + flip(KEY, "use", id) + "`",
+                List.of());
+    }
+
+    Change use(OrderRequest request, Agreed agreed, Draft draft) {
+        List<String> others = new ArrayList<>(inForce(agreed));
+        String former = others.get(0);
+        String id = take(request, others);
+        if (!id.equals(former)) {
+            require(request, agreed, theirs -> theirs.contains(id), "lacks key " + id);
+            if (!agreed.catalog().revision().keyIds().isEmpty()) {
+                // A server could otherwise switch to the former key late, after its removal.
+                require(
+                        request,
+                        agreed,
+                        theirs -> theirs.get(0).equals(former),
+                        "has not switched to key " + former + " yet");
+            }
+            draft.keys(ImmutableList.<String>builder().add(id).addAll(others).build());
+        }
+        String hint = id.equals(former) ? "" : "Next: `" + flip(KEY, "remove", former) + "`";
+        return new Change(
+                draft, "key " + id + " is in use", flip(KEY, "use", former), hint, List.of());
+    }
+
+    Change remove(OrderRequest request, Agreed agreed, Draft draft) {
+        List<String> others = new ArrayList<>(inForce(agreed));
+        String id = take(request, others);
+        if (id.equals(inForce(agreed).get(0))) {
+            throw new IllegalArgumentException(
+                    "key " + id + " is in use: first `flip key add`, and `flip key use`");
+        }
+        // No server can use a key that this one lacks. Such a key was lost with the one that made
+        // it.
+        if (ids(secrets).contains(id)) {
+            require(
+                    request,
+                    agreed,
+                    theirs -> !theirs.get(0).equals(id),
+                    "still encrypts with key " + id);
+        }
+        String without = String.join(", ", request.list(WITHOUT));
+        String hint =
+                (without.isEmpty()
+                                ? ""
+                                : "The key still opens the cluster through a server that has it: copy "
+                                        + file()
+                                        + " there before its next start. ")
+                        + "Next, on each server: "
+                        + remedy();
+        return new Change(
+                draft.keys(ImmutableList.copyOf(others)),
+                "key " + id + " is removed" + (without.isEmpty() ? "" : ", except on " + without),
+                "",
+                hint,
+                List.of());
+    }
+
+    private static String take(OrderRequest request, List<String> ids) {
+        request.takes(KEY, WITHOUT);
+        String id = request.text(KEY);
+        if (!ids.removeIf(id::equals)) { // A hostile document may name it twice.
+            // What was written may be a secret, so it is not repeated.
+            throw new IllegalArgumentException("there is no key with that id; the ids are " + ids);
+        }
+        return id;
+    }
+
+    /** Refuses a step that would cut a server off, unless the operator leaves that out. */
+    private void require(
+            OrderRequest request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
+        Set<ServerId> servers = concerned(request, agreed);
+        int voters = Sets.intersection(agreed.view().voters(), servers).size();
+        if (voters < agreed.view().quorum()) {
+            throw new IllegalArgumentException(
+                    "no quorum would be left: %d of %d voters, %d needed"
+                            .formatted(
+                                    voters, agreed.view().countVoters(), agreed.view().quorum()));
+        }
+        List<String> lagging = lagging(servers, test, otherwise);
+        if (!lagging.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "%d of %d servers would be cut off: %s. Start or repair them, or leave each out with --without ID. It then needs a copy of %s"
+                            .formatted(
+                                    lagging.size(),
+                                    servers.size(),
+                                    String.join(", ", lagging),
+                                    file()));
+        }
+    }
+
+    private Set<ServerId> concerned(OrderRequest request, Agreed agreed) {
+        Set<ServerId> all = agreed.catalog().configuration().roster().ids();
+        Set<ServerId> servers = new TreeSet<>(all);
+        for (String id : request.list(WITHOUT)) {
+            if (!all.contains(new ServerId(id))) {
+                throw new IllegalArgumentException(
+                        "there is no server " + id + "; the servers are " + all);
+            }
+            servers.remove(new ServerId(id));
+        }
+        return servers;
+    }
+
+    /** Waits until all servers have the keys of the document. Returns those that do not. */
+    List<String> awaitSpread(OrderRequest request, Agreed agreed) {
+        return lagging(
+                concerned(request, agreed),
+                agreed.catalog().revision().keyIds()::equals,
+                "has other keys yet");
+    }
+
+    KeyReport report(Agreed agreed) {
+        Set<ServerId> servers = agreed.catalog().configuration().roster().ids();
+        Map<ServerId, List<String>> answers =
+                new TreeMap<>(
+                        Maps.transformValues(
+                                exchange.ask(servers, all -> all.keySet().containsAll(servers)),
+                                ClusterKeys::ids));
+        List<KeyReport.Key> keys =
+                Stream.concat(
+                                inForce(agreed).stream(),
+                                answers.values().stream().flatMap(List::stream))
+                        .distinct()
+                        .map(
+                                id ->
+                                        new KeyReport.Key(
+                                                id,
+                                                names(answers, it -> it.contains(id)),
+                                                names(answers, it -> it.get(0).equals(id))))
+                        .toList();
+        return new KeyReport(
+                keys,
+                servers.stream()
+                        .filter(it -> !answers.containsKey(it))
+                        .map(ServerId::value)
+                        .toList());
+    }
+
+    private static List<String> names(
+            Map<ServerId, List<String>> answers, Predicate<List<String>> test) {
+        return Maps.filterValues(answers, test::test).keySet().stream()
+                .map(ServerId::value)
+                .toList();
+    }
+}

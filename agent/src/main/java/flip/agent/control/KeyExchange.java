@@ -1,0 +1,99 @@
+package flip.agent.control;
+
+import static flip.agent.os.ShellWords.flip;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.runtime.ClusterAccess;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Asks other servers for their secrets, and answers such questions. */
+final class KeyExchange {
+    /** Longest wait for all servers. Questions are repeated meanwhile, as packets may be lost. */
+    private static final Duration PATIENCE = Duration.ofSeconds(4);
+
+    private static final Duration REPEAT = Duration.ofMillis(100);
+
+    /** Most questions that are remembered as answered. A command asks 40 at most. */
+    private static final int MOST_QUESTIONS = 4096;
+
+    private final ServerId self;
+    private final ClusterAccess cluster;
+    private final Supplier<List<String>> secrets;
+
+    /** Answers to each open question, by its nonce. So a recorded answer counts for nothing. */
+    private final Map<Long, Map<ServerId, List<String>>> questions = new ConcurrentHashMap<>();
+
+    /** Nonces of the questions that this server has answered, the oldest first. */
+    private final Set<Long> answered = new LinkedHashSet<>();
+
+    KeyExchange(ServerId self, ClusterAccess cluster, Supplier<List<String>> secrets) {
+        this.self = self;
+        this.cluster = cluster;
+        this.secrets = secrets;
+    }
+
+    /** Takes a message about keys, and returns the answer. Only on the event loop. */
+    Optional<Message.Body> received(ServerId from, Message.Body body) {
+        if (body instanceof Message.KeysWanted wanted && mayAnswer(wanted.nonce())) {
+            return Optional.of(
+                    new Message.KeysOffered(wanted.nonce(), ImmutableList.copyOf(secrets.get())));
+        }
+        if (body instanceof Message.KeysOffered offer && !offer.secrets().isEmpty()) {
+            Optional.ofNullable(questions.get(offer.nonce()))
+                    .ifPresent(answers -> answers.put(from, offer.secrets()));
+        }
+        return Optional.empty();
+    }
+
+    /** A stranger may replay a question, so each is answered once. */
+    private boolean mayAnswer(long nonce) {
+        boolean isNew = answered.add(nonce);
+        if (answered.size() > MOST_QUESTIONS) {
+            answered.remove(answered.iterator().next());
+        }
+        return isNew;
+    }
+
+    /**
+     * Asks servers for their secrets until each has given a good answer, or the time is over.
+     * Returns the latest answers.
+     */
+    Map<ServerId, List<String>> ask(
+            Set<ServerId> servers, Predicate<Map<ServerId, List<String>>> isEnough) {
+        SecureRandom random = new SecureRandom();
+        Map<ServerId, List<String>> answers = new ConcurrentHashMap<>();
+        List<Long> nonces = new ArrayList<>();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        try {
+            while (true) {
+                answers.put(self, secrets.get());
+                if (isEnough.test(answers) || System.nanoTime() - deadline > 0) {
+                    return new TreeMap<>(answers);
+                }
+                long nonce = random.nextLong();
+                nonces.add(nonce);
+                questions.put(nonce, answers);
+                servers.stream()
+                        .filter(it -> !it.equals(self))
+                        .forEach(it -> cluster.send(it, new Message.KeysWanted(nonce)));
+                Uninterruptibles.sleepUninterruptibly(REPEAT);
+            }
+        } finally {
+            nonces.forEach(questions::remove);
+        }
+    }
+}

@@ -1,0 +1,284 @@
+package flip.agent.control;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.ConfigReport;
+import flip.agent.api.Explanation;
+import flip.agent.api.KeyReport;
+import flip.agent.api.OrderAnswer;
+import flip.agent.api.OrderFailed;
+import flip.agent.api.OrderRequest;
+import flip.agent.config.ConfigDifferences;
+import flip.agent.config.ConfigEdit;
+import flip.agent.disk.DataDirRefused;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Move;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/** Carries out the commands of operators, each on a thread of its own. Thread-safe. */
+public final class OrderDesk {
+    /** Most commands at a time. Each may have a whole configuration in memory. */
+    private static final int MOST_AT_A_TIME = 4;
+
+    /** Longest wait for the data after an agreement. The answer then says that it is incomplete. */
+    private static final Duration ARRIVAL_LIMIT = Duration.ofSeconds(8);
+
+    private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
+
+    /** Time between two looks at the other servers. Each costs as much as {@code flip status}. */
+    private static final Duration STATUS_PERIOD = Duration.ofMillis(100);
+
+    private static final int LONGEST_USER = 64;
+
+    private final Semaphore places = new Semaphore(MOST_AT_A_TIME);
+    private final ClusterAccess cluster;
+    private final Proposals proposals;
+    private final ThisHost host;
+    private final ClusterKeys keys;
+    private final Upkeep upkeep;
+    private final Path file;
+
+    /**
+     * Makes the desk.
+     *
+     * @param file this server's configuration
+     */
+    public OrderDesk(Path file, ThisHost host, ClusterAccess cluster, ClusterKeys keys) {
+        this.file = file;
+        this.host = host;
+        this.cluster = cluster;
+        this.keys = keys;
+        proposals = new Proposals(cluster);
+        upkeep = new Upkeep(new OwnFile(file, host.settings()), host, cluster, proposals, keys);
+    }
+
+    /** Maker of the changes that no command asks for. */
+    public Upkeep upkeep() {
+        return upkeep;
+    }
+
+    public ConfigReport config() {
+        Agreed agreed = proposals.agreed();
+        upkeep.wake();
+        Catalog catalog = agreed.catalog();
+        return new ConfigReport(
+                agreed.revision(),
+                catalog.revision().summary().isEmpty() ? "" : catalog.revision().sentence(),
+                host.self().value(),
+                file.toAbsolutePath().toString(),
+                new ConfigEdit(agreed.text()).json(),
+                ConfigReport.sentences(catalog.revision().orders()));
+    }
+
+    public Explanation explain(String system, String datum) {
+        Agreed agreed = proposals.agreed();
+        return Explanation.of(agreed.catalog(), agreed.view(), system, datum);
+    }
+
+    public CompletableFuture<KeyReport> keys() {
+        return later(() -> keys.report(proposals.agreed()));
+    }
+
+    public CompletableFuture<OrderAnswer> order(OrderRequest request) {
+        return later(() -> carryOut(request));
+    }
+
+    private <T> CompletableFuture<T> later(Supplier<T> work) {
+        if (!places.tryAcquire()) {
+            throw new OrderFailed(
+                    OrderFailed.REFUSED,
+                    MOST_AT_A_TIME + " commands are under way on this server: try again");
+        }
+        return Threads.later(work).whenComplete((result, fault) -> places.release());
+    }
+
+    private OrderAnswer carryOut(OrderRequest request) {
+        String user = TextSanitizer.printable(request.optional("author").orElse("api"));
+        String author = Ascii.truncate(user, LONGEST_USER, "") + "@" + host.self();
+        Agreed agreed = proposals.agreed();
+        if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {
+            throw proposals.overtaken(agreed);
+        }
+        proposals.requireAgreeable(agreed.catalog());
+        Change change = new Changes(request, agreed, author, host, keys).make();
+        if (change.isEmpty()) {
+            return unchanged(request, agreed, change);
+        }
+        Catalog next = change.draft().finish(author, TextSanitizer.printable(change.summary()));
+        proposals.requireAgreeable(next);
+        List<Move> moves = change.draft().moves(next);
+        List<OrderAnswer.Moved> moved = moved(moves, next);
+        if (request.flag("dry_run")) {
+            String message = "dry run: " + change.summary() + count(moves, next, "would move");
+            return new OrderAnswer(
+                    OrderAnswer.PREVIEW,
+                    agreed.revision(),
+                    message,
+                    "",
+                    change.differences(),
+                    moved,
+                    true);
+        }
+        proposals.propose(agreed, next);
+        String undo = undo(change, agreed);
+        List<String> lagging = lagging(request, agreed, next, moves);
+        String message =
+                change.summary()
+                        + (lagging.isEmpty()
+                                ? count(moves, next, "went")
+                                : ", but " + String.join(", ", lagging))
+                        + (next.revision().isPaused() && !change.differences().isEmpty()
+                                ? ". Held data keep their former settings until `flip resume`"
+                                : "")
+                        + (change.hint().isEmpty() ? "" : ". " + change.hint());
+        return new OrderAnswer(
+                OrderAnswer.DONE,
+                next.configuration().version(),
+                message,
+                undo,
+                change.differences(),
+                moved,
+                lagging.isEmpty());
+    }
+
+    /** Answers a command that is agreed already. Its first run may still be incomplete. */
+    private OrderAnswer unchanged(OrderRequest request, Agreed agreed, Change change) {
+        List<String> lagging =
+                request.flag("dry_run")
+                        ? List.of()
+                        : lagging(request, agreed, agreed.catalog(), List.of());
+        String message =
+                request.text("command").equals("apply")
+                        ? "this configuration is in force"
+                        : change.summary();
+        return new OrderAnswer(
+                OrderAnswer.UNCHANGED,
+                agreed.revision(),
+                lagging.isEmpty()
+                        ? "nothing to do: " + message
+                        : message + ", but " + String.join(", ", lagging),
+                "",
+                List.of(),
+                List.of(),
+                lagging.isEmpty());
+    }
+
+    private String undo(Change change, Agreed before) {
+        if (change.undo().equals(host.undoByFile(before.revision()))) {
+            try {
+                host.keepForUndo(before.revision(), before.text());
+            } catch (DataDirRefused e) {
+                return "none, as the former configuration is not kept: " + e.getMessage();
+            }
+        }
+        return change.undo();
+    }
+
+    /** Waits until the servers have acted on the agreement. Returns what is still missing. */
+    private List<String> lagging(
+            OrderRequest request, Agreed before, Catalog next, List<Move> moves) {
+        try {
+            return await(request, before, next, moves);
+        } catch (IllegalStateException | OrderFailed e) {
+            return List.of("what follows is not known: " + e.getMessage());
+        }
+    }
+
+    private List<String> await(
+            OrderRequest request, Agreed before, Catalog next, List<Move> moves) {
+        if (request.text("command").startsWith("key ") && !next.revision().keyIds().isEmpty()) {
+            return keys.awaitSpread(request, new Agreed(before.view(), next, true));
+        }
+        long deadline = System.nanoTime() + ARRIVAL_LIMIT.toNanos();
+        // An earlier change may have begun the moves that these two commands promise.
+        boolean all = List.of("drain", "resume").contains(request.text("command"));
+        while (!next.revision().isPaused()
+                && !cluster.hasArrived(all ? Move.ofAll(next, proposals.agreed().view()) : moves)) {
+            if (System.nanoTime() - deadline > 0) {
+                return List.of("not all data have arrived yet: see `flip status`");
+            }
+            Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
+        }
+        // In a pause, servers keep data that the plan gives to others, so they do not settle.
+        boolean inPause = before.catalog().revision().isPaused() && next.revision().isPaused();
+        return inPause ? List.of() : awaitServers(deadline);
+    }
+
+    /** Waits until no server that is up acts on the former configuration. */
+    private List<String> awaitServers(long deadlineNanos) {
+        long epoch = proposals.agreed().view().epoch();
+        while (true) {
+            List<String> behind = Lists.transform(cluster.behind(epoch), ServerId::value);
+            if (behind.isEmpty()) {
+                return List.of();
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                return List.of(
+                        ConfigDifferences.sentence(behind)
+                                + " may still act on the former configuration: see `flip status`");
+            }
+            Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
+        }
+    }
+
+    /** The moves as the end of a sentence. */
+    private static String count(List<Move> moves, Catalog next, String verb) {
+        List<Move> real = moves.stream().filter(it -> !it.to().isEmpty()).toList();
+        if (real.isEmpty()) {
+            return "";
+        }
+        List<String> targets =
+                real.stream()
+                        .flatMap(it -> it.to().stream())
+                        .map(ServerId::value)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return ": "
+                + (real.size() == 1 ? real.get(0).datum().datum() : real.size() + " data")
+                + " "
+                + (next.revision().isPaused() ? "will move" : verb)
+                + " to "
+                + ConfigDifferences.sentence(targets)
+                + (next.revision().isPaused() ? " after `flip resume`" : "");
+    }
+
+    private static List<OrderAnswer.Moved> moved(List<Move> moves, Catalog next) {
+        Map<DatumName, String> groups = new TreeMap<>();
+        for (SystemSpec spec : next.systems().values()) {
+            for (DataGroup group : spec.groups()) {
+                group.data()
+                        .forEach(
+                                it ->
+                                        groups.put(
+                                                new DatumName(spec.name(), it.id()), group.name()));
+            }
+        }
+        return moves.stream()
+                .map(
+                        it ->
+                                new OrderAnswer.Moved(
+                                        it.datum().system(),
+                                        it.datum().datum(),
+                                        groups.getOrDefault(it.datum(), ""),
+                                        Lists.transform(it.from(), ServerId::value),
+                                        Lists.transform(it.to(), ServerId::value)))
+                .toList();
+    }
+}

@@ -1,0 +1,112 @@
+package flip.agent.control;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.OrderFailed;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.Notice.ProposalEnded;
+import flip.membership.Notice.ProposalEnded.Outcome;
+import flip.systems.catalog.Catalog;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+
+/** Passes documents to the node, one at a time, and puts each failure into words. */
+final class Proposals {
+    /** Longest wait for a quorum. The management socket closes a connection after 30 s. */
+    private static final Duration LIMIT = Duration.ofSeconds(12);
+
+    /** Longest wait for a document that is on its way, or for another proposal to end. */
+    private static final Duration BRIEF = Duration.ofSeconds(2);
+
+    private static final Duration LOOK_PERIOD = Duration.ofMillis(10);
+
+    private final ClusterAccess cluster;
+    private final Lock turn = new ReentrantLock();
+
+    Proposals(ClusterAccess cluster) {
+        this.cluster = cluster;
+    }
+
+    /** The agreement in force. */
+    Agreed agreed() {
+        return cluster.agreed()
+                .orElseThrow(
+                        () ->
+                                new OrderFailed(
+                                        OrderFailed.REFUSED,
+                                        "this server has not joined a cluster yet: `flip status` says why"));
+    }
+
+    void requireAgreeable(Catalog next) {
+        Optional<String> refusal = cluster.whyNot(next);
+        if (refusal.isPresent()) {
+            throw new OrderFailed(OrderFailed.REFUSED, refusal.get());
+        }
+    }
+
+    /** Returns when a quorum has the document. Throws {@link OrderFailed} otherwise. */
+    void propose(Agreed from, Catalog next) {
+        if (!Uninterruptibles.tryLockUninterruptibly(turn, BRIEF)) {
+            throw new OrderFailed(
+                    OrderFailed.REFUSED, "another change is under way on this server");
+        }
+        ProposalEnded ended;
+        try {
+            ended =
+                    cluster.propose(from.revision(), next)
+                            .completeOnTimeout(
+                                    new ProposalEnded(
+                                            next.configuration().configVersion(),
+                                            Outcome.UNKNOWN,
+                                            "no quorum has confirmed it in time"),
+                                    LIMIT.toMillis(),
+                                    TimeUnit.MILLISECONDS)
+                            .join();
+        } finally {
+            turn.unlock();
+        }
+        switch (ended.outcome()) {
+            case CONFIRMED -> await(it -> it.revision() > from.revision());
+            case REFUSED -> throw new OrderFailed(OrderFailed.REFUSED, ended.reason());
+            case OVERTAKEN ->
+                    throw overtaken(await(it -> it.revision() > from.revision()).orElse(from));
+            case UNKNOWN ->
+                    throw new OrderFailed(
+                            OrderFailed.UNKNOWN,
+                            "the change may be in force, or not: "
+                                    + ended.reason()
+                                    + ". `flip config` and `flip status` tell, on a server with a quorum. It may also come into force later, until another change is agreed");
+        }
+    }
+
+    /** Tells the second of two operators what the first has changed. */
+    OrderFailed overtaken(Agreed now) {
+        String change =
+                now.catalog().revision().summary().isEmpty()
+                        ? ""
+                        : ": " + now.catalog().revision().sentence();
+        return new OrderFailed(
+                OrderFailed.OVERTAKEN,
+                "another change came first, revision " + now.revision() + change);
+    }
+
+    private Optional<Agreed> await(Predicate<Agreed> wanted) {
+        long deadline = System.nanoTime() + BRIEF.toNanos();
+        while (true) {
+            Optional<Agreed> found;
+            try {
+                found = cluster.agreed().filter(wanted);
+            } catch (IllegalStateException nodeIsGone) {
+                return Optional.empty(); // The outcome of the proposal stands.
+            }
+            if (found.isPresent() || System.nanoTime() - deadline > 0) {
+                return found;
+            }
+            Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package flip.agent.hooks;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import flip.systems.Event;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Runs {@code check} for each datum that is held. Only on the event loop. */
+final class DatumChecks {
+    /** Most checks of one system at a time. Thousands of processes would stop the host. */
+    private static final int MOST = 64;
+
+    private static final Duration WAIT = Duration.ofSeconds(1);
+
+    private final Multiset<String> running = HashMultiset.create();
+
+    /** Held data, each with the number of the run that acquired it. */
+    private final Map<DatumName, Long> held = new HashMap<>();
+
+    /** Those numbers for which a check runs or waits. */
+    private final Set<Long> planned = new HashSet<>();
+
+    private final NodeAccess node;
+
+    DatumChecks(NodeAccess node) {
+        this.node = node;
+    }
+
+    void acquired(DatumName name, long run) {
+        held.put(name, run);
+        plan(name, run);
+    }
+
+    void releasing(DatumName name) {
+        held.remove(name);
+    }
+
+    /** Begins the checks that a new configuration brings. */
+    void configured() {
+        held.forEach(this::plan);
+    }
+
+    private Optional<ConfiguredDatum> checked(DatumName name, long run) {
+        return node.plan()
+                .configured(name)
+                .filter(
+                        it ->
+                                it.spec().supervision().check().isPresent()
+                                        && Objects.equals(held.get(name), run));
+    }
+
+    private void plan(DatumName name, long run) {
+        Optional<ConfiguredDatum> datum = checked(name, run);
+        if (datum.isPresent() && planned.add(run)) {
+            node.after(datum.get().spec().supervision().checkInterval(), () -> check(name, run));
+        }
+    }
+
+    private void check(DatumName name, long run) {
+        Optional<ConfiguredDatum> datum = checked(name, run);
+        if (datum.isEmpty()) {
+            planned.remove(run);
+            return;
+        }
+        if (running.count(name.system()) >= MOST || node.plan().revision().isPaused()) {
+            node.after(WAIT, () -> check(name, run));
+            return;
+        }
+        running.add(name.system());
+        SystemSpec spec = datum.get().spec();
+        node.then(
+                node.run(
+                        spec.supervision().check(),
+                        "check",
+                        name.system(),
+                        datum.get().datum(),
+                        List.of(),
+                        spec.timeout()),
+                outcome -> ended(name, run, outcome));
+    }
+
+    private void ended(DatumName name, long run, RunOutcome outcome) {
+        running.remove(name.system());
+        planned.remove(run);
+        if (!outcome.reason().isEmpty() && checked(name, run).isPresent()) {
+            node.tell(
+                    new Event.Failed(
+                            name.system(), name.datum(), "its check says: " + outcome.reason()));
+        }
+        plan(name, run);
+    }
+}

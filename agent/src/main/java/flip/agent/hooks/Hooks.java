@@ -1,0 +1,151 @@
+package flip.agent.hooks;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.Fence;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.Datum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * Follows the plans and runs of a node, and starts checks of data, {@code change}, {@code fence}
+ * and listeners. Only on the event loop.
+ */
+public final class Hooks {
+    private final NodeAccess node;
+    private final DatumChecks checks;
+    private final ChangeHooks changes;
+    private final Map<Long, Run> runs = new HashMap<>();
+
+    /** Data from the end of {@code alive} to the end of {@code down}. */
+    private final Set<DatumName> held = new TreeSet<>();
+
+    /** Fences that run, or pause after a run. */
+    private final Map<Fence, Future<?>> fencing = new HashMap<>();
+
+    private Optional<Plan> told = Optional.empty();
+
+    public Hooks(NodeAccess node) {
+        this.node = node;
+        checks = new DatumChecks(node);
+        changes = new ChangeHooks(node, held::contains);
+    }
+
+    /** Notes the start of a run. */
+    public void begins(Run run) {
+        runs.put(run.id(), run);
+        checks.releasing(new DatumName(run.system(), run.datum()));
+    }
+
+    /** Notes the end of a run. */
+    public void ended(long id, RunOutcome outcome) {
+        Run run = runs.remove(id);
+        if (run == null || !(outcome instanceof RunOutcome.Succeeded)) {
+            return;
+        }
+        DatumName name = new DatumName(run.system(), run.datum());
+        boolean alive = run.verb() == Verb.ALIVE;
+        if (alive) {
+            checks.acquired(name, id);
+        }
+        if (alive ? held.add(name) : held.remove(name)) {
+            node.plugins().tell(it -> it.happened(name.system(), name.datum(), alive));
+        }
+    }
+
+    /**
+     * Does what is due after a step of the node.
+     *
+     * @param leased whether there is a lease. Before the first, the plan may be from before a
+     *     restart
+     */
+    public void stepped(boolean leased, List<Fence> due) {
+        Plan plan = node.plan();
+        if (told.isPresent() ? told.get() != plan : leased) {
+            plan.groups().values().forEach(this::compare);
+            told = Optional.of(plan);
+            checks.configured();
+        }
+        changes.start();
+        if (!fencing.isEmpty() || !due.isEmpty()) {
+            runOnly(due);
+        }
+    }
+
+    /** A fence that goes on could switch off a server that has come back. */
+    private void runOnly(List<Fence> due) {
+        Maps.filterKeys(fencing, it -> !due.contains(it)).values().forEach(it -> it.cancel(true));
+        fencing.keySet().retainAll(due);
+        due.forEach(fence -> fencing.computeIfAbsent(fence, this::fence));
+    }
+
+    private void compare(PlacedGroup placed) {
+        boolean hook =
+                placed.spec().supervision().change().isPresent()
+                        && placed.spec().servers().contains(node.self());
+        if (!hook && !node.plugins().isAnyListener()) {
+            return;
+        }
+        for (ConfiguredDatum datum : placed.configuredData()) {
+            DatumName name = datum.name();
+            List<ServerId> previous = told.map(it -> it.owners(name)).orElse(ImmutableList.of());
+            if (!previous.equals(placed.owners())) {
+                node.plugins()
+                        .tell(
+                                it ->
+                                        it.assigned(
+                                                name.system(),
+                                                name.datum(),
+                                                names(placed.owners()),
+                                                names(previous)));
+                if (hook) {
+                    changes.moved(name, previous);
+                }
+            }
+        }
+    }
+
+    private static List<String> names(List<ServerId> servers) {
+        return servers.stream().map(ServerId::value).toList();
+    }
+
+    private Future<?> fence(Fence fence) {
+        SystemSpec spec = Objects.requireNonNull(node.plan().systems().get(fence.system()));
+        Datum first = node.firstDatum(spec.name());
+        Datum target = new Datum(fence.server().value(), first.configJson(), first.environment());
+        CompletableFuture<RunOutcome> run =
+                node.run(
+                        spec.supervision().fence(),
+                        "fence",
+                        spec.name(),
+                        target,
+                        List.of(fence.server()),
+                        spec.timeout());
+        node.then(
+                run,
+                outcome -> {
+                    if (outcome instanceof RunOutcome.Succeeded) {
+                        node.tell(new Event.Fenced(fence));
+                    }
+                    node.after(spec.retryDelay(), () -> fencing.remove(fence, run));
+                });
+        return run;
+    }
+}

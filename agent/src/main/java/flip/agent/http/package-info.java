@@ -1,0 +1,9 @@
+/**
+ * Serves the management API by HTTP, on a Unix socket.
+ *
+ * <p>May use the core, {@code os}, {@code api} and {@code config}.
+ */
+@NullMarked
+package flip.agent.http;
+
+import org.jspecify.annotations.NullMarked;

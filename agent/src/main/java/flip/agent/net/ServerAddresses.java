@@ -1,0 +1,289 @@
+package flip.agent.net;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.net.InetAddresses;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import flip.agent.os.HostNames;
+import flip.agent.os.HostSyntax;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Network address of each server. A server in the roster in force is reached where the roster says.
+ * Others are reached at their last known address ({@link UnlistedAddresses}). Names are looked up
+ * again and again on threads of their own, because a name server that hangs must not stop the node.
+ */
+public final class ServerAddresses implements AutoCloseable {
+    /** Most warnings about other addresses of one server. Somebody may send from thousands. */
+    private static final int MOST_WARNINGS = 8;
+
+    /** Time between two look-ups. A changed address is found within that time. */
+    private static final Duration LOOKUP_PERIOD = Duration.ofSeconds(30);
+
+    /** Most look-ups at a time. Each takes a thread. */
+    private static final int MOST_AT_A_TIME = 16;
+
+    private static final ThreadFactory THREADS =
+            new ThreadFactoryBuilder().setNameFormat("flip-names").setDaemon(true).build();
+
+    private static final Logger log = LoggerFactory.getLogger(ServerAddresses.class);
+
+    /** Finds the address of a name, which may take long. */
+    @FunctionalInterface
+    interface Resolver {
+        InetAddress lookUp(String host, boolean preferIpv4) throws UnknownHostException;
+    }
+
+    private final Resolver resolver;
+    private final boolean ipv4;
+    private final boolean listensOnAll;
+    private volatile Roster roster;
+
+    /** Address of each host in the roster, as far as it is known. */
+    private final Map<String, InetAddress> found = new ConcurrentHashMap<>();
+
+    /** Set when the address of a server may have changed since the last packet. */
+    private final AtomicBoolean hasChanged = new AtomicBoolean(true);
+
+    private final UnlistedAddresses unlistedAddresses = new UnlistedAddresses();
+
+    /** Other addresses from which servers spoke. Only on the event loop. */
+    private final SetMultimap<ServerId, InetAddress> elsewhere = HashMultimap.create();
+
+    /** Names that are being looked up, or wait for that. */
+    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+
+    /** Names that had no usable address at the last look-up. */
+    private final Set<String> troubled = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Starts the look-ups. It has no thread without names, unless the agent listens on all
+     * addresses.
+     */
+    private final ScheduledExecutorService clock =
+            new ScheduledThreadPoolExecutor(1, THREADS, new ThreadPoolExecutor.DiscardPolicy());
+
+    private Future<?> next = CompletableFuture.completedFuture(null);
+    private final ThreadPoolExecutor each = pool();
+
+    /**
+     * Starts with all servers that have an address. Those with a name follow a little later.
+     *
+     * @param own address on which this server listens. Only addresses of the same family can be
+     *     reached from it
+     */
+    public ServerAddresses(Roster roster, InetAddress own) {
+        this(roster, own, ServerAddresses::lookUp);
+    }
+
+    ServerAddresses(Roster roster, InetAddress own, Resolver resolver) {
+        this.resolver = resolver;
+        this.roster = roster;
+        this.ipv4 = own instanceof Inet4Address;
+        this.listensOnAll = own.isAnyLocalAddress();
+        take(roster);
+    }
+
+    /** Looks up the address of one host, and waits for it. */
+    static InetAddress lookUp(String host, boolean preferIpv4) throws UnknownHostException {
+        List<InetAddress> all = HostNames.SYSTEM.lookUp(host);
+        return all.stream()
+                .filter(address -> address instanceof Inet4Address == preferIpv4)
+                .findFirst()
+                .orElse(all.get(0));
+    }
+
+    /** Takes the roster that is in force now. Only on the event loop. */
+    public void use(Roster newRoster) {
+        if (!newRoster.equals(roster)) {
+            for (Server server : roster.servers()) {
+                if (newRoster.find(server.id()).isEmpty()) {
+                    reached(server).ifPresent(at -> unlistedAddresses.removed(server.id(), at));
+                }
+            }
+            // A server with a new name keeps its address until the name is looked up.
+            for (Server server : newRoster.servers()) {
+                roster.find(server.id())
+                        .flatMap(this::reached)
+                        .ifPresent(at -> found.putIfAbsent(server.host(), at.getAddress()));
+            }
+            roster = newRoster;
+            unlistedAddresses.forget(newRoster);
+            take(newRoster);
+            hasChanged.set(true);
+        }
+    }
+
+    private void take(Roster from) {
+        found.keySet().retainAll(from.servers().stream().map(Server::host).toList());
+        for (Server server : from.servers()) {
+            if (isAddress(server)) {
+                found.put(server.host(), InetAddresses.forString(server.host()));
+            }
+        }
+        if (listensOnAll || !from.servers().stream().allMatch(ServerAddresses::isAddress)) {
+            clock.execute(this::lookUpAll);
+        }
+    }
+
+    /** Notes the address from which a message came. Only on the event loop. */
+    public void received(InetSocketAddress from, Message message) {
+        ServerId sender = message.header().sender();
+        Optional<Server> listed = roster.find(sender);
+        if (listed.isPresent()) {
+            if (!from.getAddress().equals(found.get(listed.get().host()))
+                    && InetAddresses.isInetAddress(listed.get().host())
+                    && !(message.body() instanceof Message.LastWill)) {
+                compare(listed.get(), from.getAddress());
+            }
+        } else {
+            unlistedAddresses.received(from, message);
+        }
+    }
+
+    /** Warns, once for each address, when somebody else may speak as a server. */
+    private void compare(Server server, InetAddress from) {
+        InetAddress own = HostSyntax.address(server.host());
+        if (!own.equals(from)
+                && elsewhere.get(server.id()).size() < MOST_WARNINGS
+                && elsewhere.put(server.id(), from)) {
+            log.warn(
+                    "{} speaks as server {}, whose address is {}: if it is another machine, stop"
+                            + " its agent, and remove its copy of `data_dir`",
+                    from.getHostAddress(),
+                    server.id(),
+                    own.getHostAddress());
+        }
+    }
+
+    /** Notes a message of this server. Only on the event loop. */
+    public void sent(Message message) {
+        unlistedAddresses.sent(message);
+    }
+
+    /** Finds the address of a server. Only on the event loop. */
+    public Optional<InetSocketAddress> of(ServerId server) {
+        return roster.find(server).map(this::reached).orElseGet(() -> unlistedAddresses.of(server));
+    }
+
+    /** Sends to a server. Without an address, the payload is lost. Only on the event loop. */
+    public void send(SealedEndpoint endpoint, ServerId self, ServerId to, byte[] payload) {
+        if (hasChanged.getAndSet(false)) {
+            roster.find(self)
+                    .flatMap(this::reached)
+                    .ifPresent(own -> endpoint.sendFrom(own.getAddress()));
+            endpoint.keepOnly(
+                    roster.servers().stream()
+                            .map(this::reached)
+                            .flatMap(Optional::stream)
+                            .collect(Collectors.toSet()));
+        }
+        of(to).ifPresent(at -> endpoint.send(at, payload, roster.find(to).isPresent()));
+        unlistedAddresses.sentTo(to);
+    }
+
+    private Optional<InetSocketAddress> reached(Server server) {
+        return Optional.ofNullable(found.get(server.host()))
+                .map(address -> new InetSocketAddress(address, server.port()));
+    }
+
+    @Override
+    public void close() {
+        clock.shutdownNow();
+        each.shutdownNow();
+    }
+
+    /** Looks up each name by itself, so that one that hangs does not hold up the others. */
+    private void lookUpAll() {
+        next.cancel(false);
+        next = clock.schedule(this::lookUpAll, LOOKUP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        hasChanged.set(true); // The host may have got the address of this server meanwhile.
+        for (Server server : roster.servers()) {
+            if (!isAddress(server) && underWay.add(server.host())) {
+                begin(server);
+            }
+        }
+    }
+
+    private void begin(Server server) {
+        try {
+            each.execute(() -> lookUp(server));
+        } catch (OutOfMemoryError | RejectedExecutionException e) {
+            // No thread could be started, which passes: the next look-up tries again. Or the agent
+            // is ending.
+            underWay.remove(server.host());
+        }
+    }
+
+    private void lookUp(Server server) {
+        try {
+            InetAddress address = resolver.lookUp(server.host(), ipv4);
+            if (!ipv4 || address instanceof Inet4Address) {
+                found.put(server.host(), address);
+                hasChanged.set(true);
+                troubled.remove(server.host());
+            } else if (troubled.add(server.host())) {
+                // The name server may have told another version of IP when this agent started.
+                log.warn(
+                        "the name {} of server {} has only an IPv6 address, but this agent listens"
+                                + " on IPv4: restart it, or set `bind`",
+                        server.host(),
+                        server.id());
+            }
+        } catch (UnknownHostException e) {
+            if (troubled.add(server.host())) {
+                log.warn(
+                        "the name {} of server {} has no address: correct `ip` in the file, or the"
+                                + " entry in the name server",
+                        server.host(),
+                        server.id());
+            }
+        } finally {
+            underWay.remove(server.host());
+        }
+    }
+
+    private static boolean isAddress(Server server) {
+        // An address with a zone is looked up like a name: its interface may come and go.
+        return InetAddresses.isInetAddress(server.host()) && !server.host().contains("%");
+    }
+
+    private static ThreadPoolExecutor pool() {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        MOST_AT_A_TIME,
+                        MOST_AT_A_TIME,
+                        1,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        THREADS);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}

@@ -1,0 +1,139 @@
+package flip.agent.os;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Network interfaces of this host. */
+public final class Interfaces {
+    private static final Path MAIN_NAMES = Path.of("/proc/sys/net/ipv4/conf");
+    private static final Path DEVICES = Path.of("/sys/class/net");
+    private static final Path ROUTES = Path.of("/proc/net/route");
+    private static final Path ROUTES_OF_IPV6 = Path.of("/proc/net/ipv6_route");
+
+    /** Flags of an interface, as in {@code linux/if.h}. */
+    private static final int LOOPBACK = 0x8;
+
+    private static final int WITHOUT_ARP = 0x80;
+
+    /** Names that no interface can have. As a path, they would lead to another folder. */
+    private static final Pattern NO_NAME = Pattern.compile("(?s)\\.{0,2}|all|default|.*[/\\x00].*");
+
+    private static final Splitter LINK_WORDS =
+            Splitter.on(CharMatcher.anyOf(":@\\ ")).omitEmptyStrings();
+
+    private Interfaces() {}
+
+    /**
+     * Main name of the interface with that name, which may be an alternative one; empty if there is
+     * none. Where nobody can say so, the interface counts as there.
+     */
+    public static Optional<String> main(String name) {
+        if (NO_NAME.matcher(name).matches()) {
+            return Optional.empty();
+        }
+        if (!Files.isDirectory(MAIN_NAMES) || Files.isDirectory(MAIN_NAMES.resolve(name))) {
+            return Optional.of(name);
+        }
+        // All of them: a question for an unknown name loads a kernel module of that name.
+        SystemPrograms.Ended shown = SystemPrograms.run(List.of("ip", "-o", "link", "show"));
+        Optional<String> main = main(name, shown.output());
+        return main.isPresent() || shown.isOk() ? main : Optional.of(name);
+    }
+
+    /** Finds a name in lines such as {@code 2: eth0@if7: <UP> mtu 1500\ altname enp0s3}. */
+    static Optional<String> main(String name, String links) {
+        return links.lines()
+                .map(line -> LINK_WORDS.splitToList(line))
+                .filter(words -> words.size() > 1)
+                .filter(
+                        words ->
+                                words.get(1).equals(name)
+                                        || Collections.indexOfSubList(
+                                                        words, List.of("altname", name))
+                                                > 0)
+                .map(words -> words.get(1))
+                .findFirst();
+    }
+
+    /**
+     * Tells whether an interface is up and has a carrier, that is, whether its cable leads to
+     * something. Where nobody can say so, it has one.
+     *
+     * @param main its main name
+     */
+    public static boolean hasCarrier(String main) {
+        Path carrier = DEVICES.resolve(main).resolve("carrier");
+        try {
+            return Files.readString(carrier).startsWith("1");
+        } catch (NoSuchFileException e) {
+            return true;
+        } catch (IOException e) {
+            // The kernel answers so while the interface is down.
+            return false;
+        }
+    }
+
+    /** Tells whether an interface answers questions for its addresses, unlike lo or a tunnel. */
+    public static boolean answersArp(String main) {
+        try {
+            // As in 0x1003.
+            String flags = Files.readString(DEVICES.resolve(main).resolve("flags")).strip();
+            return (Integer.decode(flags) & (LOOPBACK | WITHOUT_ARP)) == 0;
+        } catch (IOException | NumberFormatException e) {
+            return false; // Nobody knows.
+        }
+    }
+
+    /**
+     * Tells whether an interface answers questions for an IPv4 address that this host has on
+     * another interface, such as lo. That is how Linux does it, unless arp_ignore is set.
+     */
+    public static boolean answersForOthers(String main) {
+        return !NO_NAME.matcher(main).matches()
+                && Stream.of("all", main)
+                        .map(name -> MAIN_NAMES.resolve(name).resolve("arp_ignore"))
+                        .allMatch(Interfaces::isZero);
+    }
+
+    private static boolean isZero(Path setting) {
+        try {
+            return Files.readString(setting).strip().equals("0");
+        } catch (IOException e) {
+            return false; // Nobody knows.
+        }
+    }
+
+    /**
+     * Tells whether a route to other hosts leads out of an interface. Where nobody can say so,
+     * there is one.
+     */
+    public static boolean hasRoute(String main, boolean ipv4) {
+        try (Stream<String> routes = Files.lines(ipv4 ? ROUTES : ROUTES_OF_IPV6)) {
+            return routes.map(
+                            line ->
+                                    Splitter.on(CharMatcher.whitespace())
+                                            .omitEmptyStrings()
+                                            .splitToList(line))
+                    .anyMatch(
+                            ipv4
+                                    ? words -> words.get(0).equals(main)
+                                    : words ->
+                                            words.get(words.size() - 1).equals(main)
+                                                    // Neither link-local nor multicast.
+                                                    && !words.get(0).matches("(fe[89ab]|ff).*")
+                                                    && !words.get(1).equals("80"));
+        } catch (IOException | UncheckedIOException e) {
+            return true;
+        }
+    }
+}

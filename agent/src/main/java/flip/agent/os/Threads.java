@@ -1,0 +1,70 @@
+package flip.agent.os;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Daemon threads for work that may hang. None exists before it is needed. */
+public final class Threads {
+    private static final ThreadFactory FACTORY =
+            new ThreadFactoryBuilder().setNameFormat("flip-health-%d").setDaemon(true).build();
+
+    /** Gives each task a thread. */
+    public static final ExecutorService POOL = Executors.newCachedThreadPool(FACTORY);
+
+    /** Only starts work, and never waits for it. */
+    static final ScheduledExecutorService TIMER =
+            Executors.newSingleThreadScheduledExecutor(FACTORY);
+
+    private Threads() {}
+
+    /** Runs a short task after a pause. */
+    public static Future<?> after(Duration pause, Runnable task) {
+        return TIMER.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Calls a task on another thread, which is interrupted if it takes too long. */
+    public static <T> T within(Duration limit, Callable<T> task)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        Future<T> result = POOL.submit(task);
+        try {
+            return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } finally {
+            result.cancel(true);
+        }
+    }
+
+    /** Runs tasks in order. If so many wait already, the oldest is dropped. */
+    public static Executor inOrder(int mostWaiting) {
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(mostWaiting),
+                FACTORY,
+                new ThreadPoolExecutor.DiscardOldestPolicy());
+    }
+
+    /** Calls a task on another thread. The result fails if the host has no thread left. */
+    public static <T> CompletableFuture<T> later(Supplier<T> task) {
+        try {
+            return CompletableFuture.supplyAsync(task, POOL);
+        } catch (OutOfMemoryError e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package flip.agent.plugins;
+
+import com.google.common.base.Stopwatch;
+import flip.agent.os.FileAccess;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
+import flip.agent.script.ScriptRun;
+import flip.agent.script.ScriptRunner;
+import flip.plugin.Plugin;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.Tool;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The plugins of this host. One that throws is switched off until the agent restarts. One that
+ * hangs is switched off until its call returns, because the network may have been the cause.
+ * Thread-safe.
+ */
+public final class Plugins {
+    /** Time to load a jar, and for a call of a listener. */
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    private static final Logger log = LoggerFactory.getLogger("flip.health");
+
+    private final Map<String, Plugin> byName = new TreeMap<>();
+    private final Map<String, Executor> listeners = new TreeMap<>();
+
+    /** Why a plugin, or a jar, is switched off. */
+    private final Map<String, String> off = new ConcurrentSkipListMap<>();
+
+    /** A sentence for each plugin whose last call took too long. */
+    private final Map<String, String> late = new ConcurrentSkipListMap<>();
+
+    /** Calls that have not returned. */
+    private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+
+    /** Plugins and data for which a call has not returned. */
+    private final Set<String> busy = ConcurrentHashMap.newKeySet();
+
+    /** Thread of each call of a driver that is not cancelled, by the id of its run. */
+    private final Map<Long, Thread> working = new ConcurrentHashMap<>();
+
+    private record Call(String name, Thread thread, long dueNanos) {}
+
+    private Plugins() {}
+
+    /** Loads each jar of a folder, with a class loader of its own. */
+    public static Plugins load(Path folder) {
+        Plugins plugins = new Plugins();
+        for (String name : Objects.requireNonNullElse(folder.toFile().list(), new String[0])) {
+            if (name.endsWith(".jar")) {
+                plugins.call(name, LIMIT, () -> in(folder, name))
+                        .orElse(Map.of())
+                        .forEach(plugins::add);
+                if (plugins.late.remove(name) != null) {
+                    plugins.switchOff(name, "it did not load within " + LIMIT.toSeconds() + " s");
+                }
+            }
+        }
+        return plugins;
+    }
+
+    private static Map<String, Plugin> in(Path folder, String name) throws IOException {
+        Path jar = folder.resolve(name);
+        requireTrusted(folder);
+        requireTrusted(jar);
+        Map<String, Plugin> found = new TreeMap<>();
+        for (Plugin plugin :
+                ServiceLoader.load(
+                        Plugin.class, new URLClassLoader(new URL[] {jar.toUri().toURL()}))) {
+            found.put(plugin.name(), plugin);
+        }
+        if (found.isEmpty()) {
+            throw new IOException("it lists no plugin in META-INF/services/flip.plugin.Plugin");
+        }
+        return found;
+    }
+
+    /** Below a folder such as /tmp, any user can make a link, or a path that is missing now. */
+    private static void requireTrusted(Path path) throws IOException {
+        Optional<FileAccess> link = FileAccess.of(path, LinkOption.NOFOLLOW_LINKS);
+        Optional<FileAccess> target = FileAccess.of(path);
+        if (link.isEmpty() || target.isEmpty()) {
+            throw new IOException("cannot find the owner of " + path);
+        }
+        Optional<FileAccess> open =
+                link.filter(FileAccess::isForeign).or(() -> target.filter(FileAccess::isOpen));
+        if (open.isPresent()) {
+            throw new IOException("other users can change it: run `" + open.get().remedy() + "`");
+        }
+    }
+
+    void add(String name, Plugin plugin) {
+        if (byName.putIfAbsent(name, plugin) != null) {
+            switchOff(name, "two plugins have this name");
+        } else if (plugin instanceof Plugin.Listener) {
+            listeners.put(name, Threads.inOrder(ScriptRunner.MOST_WAITING));
+        }
+    }
+
+    /** A sentence for each plugin that is switched off, or late. */
+    public List<String> problems() {
+        return Stream.concat(off.values().stream(), late.values().stream()).toList();
+    }
+
+    /** Tells why there is no such health check; empty if there is one. */
+    public Optional<String> whyNotCheck(String name) {
+        return byName.get(name) instanceof Plugin.Check
+                ? Optional.empty()
+                : Optional.of("no plugin has the check " + name + ": put its jar into plugins_dir");
+    }
+
+    /** Runs a health check. One that is switched off does not fail. */
+    public Optional<String> failure(String name, String system, Duration limit) {
+        if (!(byName.get(name) instanceof Plugin.Check check)) {
+            return whyNotCheck(name);
+        }
+        // A slow target must not switch off the driver of the same plugin.
+        String part = name + " (check)";
+        return off.containsKey(name) || isOff(part)
+                ? Optional.empty()
+                : call(part, limit, () -> check.failure(system)).flatMap(it -> it);
+    }
+
+    public boolean isAnyListener() {
+        return !listeners.isEmpty();
+    }
+
+    /** Calls all listeners, and waits for none. */
+    public void tell(Consumer<Plugin.Listener> news) {
+        listeners.forEach((name, queue) -> queue.execute(() -> tell(name, news)));
+    }
+
+    private void tell(String name, Consumer<Plugin.Listener> news) {
+        String part = name + " (listener)";
+        if (!off.containsKey(name)
+                && !isOff(part)
+                && byName.get(name) instanceof Plugin.Listener listener) {
+            call(part, LIMIT, Executors.callable(() -> news.accept(listener), true));
+        }
+    }
+
+    /**
+     * Has a plugin do the work of a script. One that is switched off still releases what it has.
+     */
+    public CompletableFuture<RunOutcome> run(ScriptRun run) {
+        return Threads.later(() -> outcome(run));
+    }
+
+    /** Interrupts a call of a driver. */
+    public void cancel(long run) {
+        working.computeIfPresent(
+                run,
+                (id, thread) -> {
+                    thread.interrupt();
+                    return null;
+                });
+    }
+
+    private Optional<String> drive(Plugin.Driver driver, ScriptRun run, String what) {
+        String datum = run.arguments().get(0);
+        // I3: an alive that hangs may still acquire the datum, so no down may succeed before it.
+        if (!busy.add(what)) {
+            return Optional.of("an earlier call for this datum has not returned");
+        }
+        working.put(run.id(), Thread.currentThread());
+        try {
+            if (Thread.currentThread().isInterrupted()) {
+                return Optional.of("ended early"); // A later call may have overtaken this one.
+            }
+            return run.releases()
+                    ? driver.down(datum, run.environment())
+                    : driver.alive(datum, run.environment());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.of("ended early");
+        } finally {
+            working.remove(run.id());
+            busy.remove(what);
+        }
+    }
+
+    private RunOutcome outcome(ScriptRun run) {
+        String name = run.script().substring(Tool.PLUGIN.length());
+        String datum = run.arguments().get(0);
+        String what = name + " " + run.environment().get("FLIP_SYSTEM") + " " + datum;
+        if (!(byName.get(name) instanceof Plugin.Driver driver)) {
+            return new RunOutcome.NotStarted(
+                    "no plugin has the driver " + name + ": put its jar into plugins_dir");
+        }
+        if (run.leaseLeft().get().isNegative()) {
+            return new RunOutcome.Unleased(Duration.ZERO, "the lease is over");
+        }
+        if ((isOff(name) && !run.releases()) || busy.contains(what)) {
+            return new RunOutcome.NotStarted("plugin " + name + " is switched off");
+        }
+        Stopwatch watch = Stopwatch.createStarted();
+
+        Optional<String> failure =
+                call(name, run.timeLimit(), () -> drive(driver, run, what))
+                        .orElse(Optional.of("plugin " + name + " is switched off"));
+        return failure.isPresent()
+                ? new RunOutcome.Failed(watch.elapsed(), TextSanitizer.printable(failure.get()))
+                : new RunOutcome.Succeeded(watch.elapsed());
+    }
+
+    /** Returns the result of a call; empty if there is none. */
+    private <T> Optional<T> call(String name, Duration limit, Callable<T> task) {
+        try {
+            long dueNanos = System.nanoTime() + limit.toNanos();
+            T result = Threads.within(limit, () -> noted(name, dueNanos, task));
+            if (!isOff(name) && late.remove(name) != null) {
+                log.info("plugin {} answers in time again", name);
+            }
+            return Optional.of(result);
+        } catch (ExecutionException e) {
+            switchOff(name, TextSanitizer.printable(String.valueOf(e.getCause())));
+        } catch (TimeoutException e) {
+            String sentence =
+                    "plugin %s is switched off while a call hangs: it did not answer within %d ms"
+                            .formatted(name, limit.toMillis());
+            if (late.putIfAbsent(name, sentence) == null) {
+                log.error("{}", sentence);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return Optional.empty();
+    }
+
+    private <T> T noted(String name, long dueNanos, Callable<T> task) throws Exception {
+        Call call = new Call(name, Thread.currentThread(), dueNanos);
+        calls.add(call);
+        try {
+            return Objects.requireNonNull(task.call(), "it returned null");
+        } finally {
+            calls.remove(call);
+        }
+    }
+
+    private boolean isOff(String name) {
+        long now = System.nanoTime();
+        return off.containsKey(name)
+                || calls.stream()
+                        .anyMatch(it -> it.name().equals(name) && now - it.dueNanos() >= 0);
+    }
+
+    private void switchOff(String name, String why) {
+        String sentence = "plugin " + name + " is switched off until the agent restarts: " + why;
+        if (off.putIfAbsent(name, sentence) == null) {
+            log.error("{}", sentence);
+        }
+    }
+}

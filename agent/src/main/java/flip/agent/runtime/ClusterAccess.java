@@ -1,0 +1,60 @@
+package flip.agent.runtime;
+
+import flip.agent.net.KeyRing;
+import flip.membership.Notice;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Catalog;
+import flip.systems.placement.Move;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The running node, as far as a change needs it. Each call waits for its event loop, and throws an
+ * {@link IllegalStateException} while the agent starts or ends.
+ */
+public interface ClusterAccess {
+    /**
+     * The last agreement that this server acts on.
+     *
+     * @param catalog document that the view puts in force
+     */
+    record Agreed(View view, Catalog catalog, boolean isLeased) {
+        public long revision() {
+            return catalog.configuration().version();
+        }
+
+        public String text() {
+            return catalog.configuration().text();
+        }
+
+        public long fileVersion() {
+            return catalog.configuration().file().version();
+        }
+    }
+
+    /** Empty before a cluster is formed, and while its document is on its way. */
+    Optional<Agreed> agreed();
+
+    /** Reason why that document would be refused now; empty when there is none. */
+    Optional<String> whyNot(Catalog next);
+
+    /** Proposes a document that was made from revision {@code base}. */
+    CompletableFuture<Notice.ProposalEnded> propose(long base, Catalog next);
+
+    /** Tells the node what the own file has now. */
+    void fileRead(Catalog file);
+
+    /** Returns whether all these data are held where they were to go. */
+    boolean hasArrived(List<Move> moves);
+
+    /** Servers that are up, and have not said that they act on the view of that epoch. */
+    List<ServerId> behind(long epoch);
+
+    /** Sends a message about keys, past the node. */
+    void send(ServerId to, Message.Body body);
+
+    void useKeys(KeyRing keys);
+}

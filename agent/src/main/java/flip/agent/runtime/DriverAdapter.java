@@ -1,0 +1,225 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.Comparators;
+import flip.agent.config.Settings;
+import flip.agent.driver.DriverRegistry;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
+import flip.membership.wire.Wire;
+import flip.systems.DriverLease;
+import flip.systems.Event;
+import flip.systems.LastWillMessages;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Tool;
+import flip.systems.catalog.Verb;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the node's runs to the drivers, and renews the leases of what they hold. Only on the event
+ * loop.
+ */
+final class DriverAdapter {
+    /** Timers may fire early by this much. */
+    private static final Duration SLACK = Duration.ofMillis(2);
+
+    /** Shortest time limit for an answer of a driver. A busy host may delay it by that much. */
+    private static final Duration SHORTEST_ANSWER_LIMIT = Duration.ofMillis(100);
+
+    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
+
+    private final DriverRegistry drivers;
+    private final ServerId self;
+    private final AgentClock clock;
+    private final Supplier<Moment> quorumLease;
+
+    /** For each system, the driver that acquired its data here last, and the end of its lease. */
+    private final TreeMap<String, Held> acquired = new TreeMap<>();
+
+    private Catalog catalog;
+
+    private record Held(String driver, Moment until) {
+        /**
+         * Tells whether there was a lease that has ended: the event loop paused, and others may
+         * have taken over. The driver then releases the data. If it paused, too, it does so before
+         * it serves again. Only a lease of the quorum, or a new {@code alive}, starts another
+         * lease.
+         */
+        boolean isOver(Moment now) {
+            return !until.equals(Moment.NEVER) && !until.isAfter(now);
+        }
+    }
+
+    /**
+     * Makes the adapter.
+     *
+     * @param settings with the catalog of the file, until {@link #use} names the one in force
+     * @param quorumLease end of the lease that the quorum has granted
+     */
+    DriverAdapter(
+            DriverRegistry drivers,
+            Settings settings,
+            AgentClock clock,
+            Supplier<Moment> quorumLease) {
+        this.drivers = drivers;
+        this.self = settings.self();
+        this.catalog = settings.catalog();
+        this.clock = clock;
+        this.quorumLease = quorumLease;
+        use(catalog);
+    }
+
+    /** Takes the catalog that is in force now. */
+    void use(Catalog inForce) {
+        catalog = inForce;
+        Set<String> named = new TreeSet<>();
+        for (SystemSpec spec : catalog.systems().values()) {
+            if (spec.servers().contains(self) && spec.tool() instanceof Tool.Driver driver) {
+                named.add(driver.named());
+            }
+        }
+        drivers.use(named, answerLimit());
+        drivers.tellJobs(catalog.configuration().timing().guard());
+    }
+
+    /**
+     * How long a driver may stay silent before it counts as hung: (L - G) / 2, at least 100 ms.
+     * When nothing on this server goes on, that is half of what is left of a lease, at least. So a
+     * hang is noticed before the lease ends, unless L - G is so short that the 100 ms apply.
+     */
+    private Duration answerLimit() {
+        Timing timing = catalog.configuration().timing();
+        Duration half = timing.pingTimeout().minus(timing.gossipInterval()).dividedBy(2);
+        return Comparators.max(half, SHORTEST_ANSWER_LIMIT);
+    }
+
+    /**
+     * Has a driver carry out a run, after it got a lease. The outcome, and a later loss, go to the
+     * callbacks.
+     */
+    void run(Run run, BiConsumer<Long, RunOutcome> ended, Consumer<Event> lost) {
+        log.debug(
+                "{} {}: driver {} gets the request {}",
+                run.system(),
+                run.datum(),
+                run.script(),
+                run.verb());
+        if (run.verb() == Verb.ALIVE) {
+            Moment now = clock.now();
+            Held held = acquired.get(run.system());
+            // A renewal for each of thousands of data would keep the driver busy.
+            if (held == null || !held.driver().equals(run.script()) || held.isOver(now)) {
+                acquired.put(run.system(), new Held(run.script(), Moment.NEVER));
+                renew();
+            }
+        }
+        drivers.run(
+                run,
+                runOutcome -> ended.accept(run.id(), runOutcome),
+                reason -> lost.accept(new Event.Lost(run.system(), run.datum(), reason)));
+    }
+
+    /**
+     * Hands over a last will.
+     *
+     * @param addresses finds the address of a server
+     * @param seal makes a datagram that another program may send
+     */
+    void handOver(
+            LastWillMessages lastWill,
+            Function<ServerId, Optional<InetSocketAddress>> addresses,
+            UnaryOperator<byte[]> seal) {
+        StringJoiner receivers = new StringJoiner(" ");
+        for (Map.Entry<ServerId, Message> each : lastWill.messages().entrySet()) {
+            addresses
+                    .apply(each.getKey())
+                    // An address of one interface only is written differently on each system.
+                    .filter(at -> at.getAddress().getHostAddress().indexOf('%') < 0)
+                    .map(at -> receiver(at, seal.apply(Wire.encode(each.getValue()))))
+                    .ifPresent(receivers::add);
+        }
+        if (receivers.length() > 0) {
+            drivers.handOver(lastWill.driver(), receivers.toString());
+        }
+    }
+
+    private static String receiver(InetSocketAddress at, byte[] datagram) {
+        return "%s %d %s"
+                .formatted(
+                        at.getAddress().getHostAddress(),
+                        at.getPort(),
+                        HexFormat.of().formatHex(datagram));
+    }
+
+    /** Moment at which {@link #renew} is due, if no event comes before. */
+    Moment wakeAt() {
+        Moment now = clock.now();
+        Moment due = Moment.FOREVER;
+        for (Map.Entry<String, Held> entry : acquired.entrySet()) {
+            SystemSpec spec = catalog.systems().get(entry.getKey());
+            Held held = entry.getValue();
+            if (spec != null && !held.isOver(now)) { // One that is over starts with an alive only.
+                DriverLease lease = lease(spec, now);
+                due = Moment.earlier(due, lease.own() ? ownDue(held) : lease.ownFrom());
+            }
+        }
+        return due;
+    }
+
+    /** Renewal of a lease whose length the agent itself sets: when a third of it has passed. */
+    private Moment ownDue(Held held) {
+        Duration length = catalog.configuration().timing().pingTimeout();
+        return held.until().minus(length.multipliedBy(2).dividedBy(3));
+    }
+
+    private DriverLease lease(SystemSpec spec, Moment now) {
+        ClusterConfig in = catalog.configuration();
+        return DriverLease.of(spec.policy(), in.timing(), quorumLease.get(), now);
+    }
+
+    /** Renews the leases that are due. */
+    void renew() {
+        Moment now = clock.now();
+        for (Map.Entry<String, Held> each : acquired.entrySet()) {
+            each.setValue(renewed(each.getKey(), each.getValue(), now));
+        }
+    }
+
+    private Held renewed(String system, Held held, Moment now) {
+        SystemSpec spec = catalog.systems().get(system);
+        if (spec == null) {
+            return held; // The system was removed, and its data are about to be released.
+        }
+        DriverLease lease = lease(spec, now);
+        Moment until = lease.until();
+        // A lease of the quorum is passed on at once. It may be shorter than the agent's own from
+        // before a change to stop. A lease of the agent's own is renewed now and then.
+        boolean due =
+                lease.own() ? !ownDue(held).isAfter(now.plus(SLACK)) : !until.equals(held.until());
+        if (!until.isAfter(now) || !due || (lease.own() && held.isOver(now))) {
+            return held;
+        }
+        drivers.renew(held.driver(), system, until.nanos());
+        return new Held(held.driver(), until);
+    }
+}

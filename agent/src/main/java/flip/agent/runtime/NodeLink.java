@@ -1,0 +1,128 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableSet;
+import flip.agent.net.KeyRing;
+import flip.membership.Notice;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.Node;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.CatalogCache;
+import flip.systems.catalog.DatumName;
+import flip.systems.placement.Move;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The way from other threads to the node that runs now. It is asked on its own event loop. */
+public final class NodeLink implements ClusterAccess {
+    /** Longest wait for the event loop. A command waits for 5 s, and gets the reason. */
+    private static final Duration PATIENCE = Duration.ofSeconds(4);
+
+    private volatile Optional<RunningNode> running = Optional.empty();
+
+    /** Takes another node. */
+    public void attach(RunningNode present) {
+        running = Optional.of(present);
+    }
+
+    /** Asks the node, and waits for the answer. */
+    public <T> T ask(Function<RunningNode, T> question) {
+        RunningNode present =
+                running.orElseThrow(
+                        () -> new IllegalStateException("the agent is starting; try again"));
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> question.apply(present), present.node()::execute)
+                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (RejectedExecutionException e) {
+            throw new IllegalStateException("the agent is ending", e);
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw new IllegalStateException("the node does not answer: see the log", e);
+            }
+            throw e;
+        }
+    }
+
+    /** Has the event loop do something. An exception there is a broken invariant. */
+    private void tell(Consumer<RunningNode> task) {
+        running.ifPresent(present -> present.node().execute(() -> task.accept(present)));
+    }
+
+    @Override
+    public Optional<Agreed> agreed() {
+        return ask(
+                present -> {
+                    NodeLoop loop = present.node();
+                    return Optional.of(new Agreed(loop.view(), loop.catalog(), loop.isLeased()))
+                            .filter(
+                                    it ->
+                                            it.view().isFormed()
+                                                    && CatalogCache.isOf(it.view(), it.catalog()));
+                });
+    }
+
+    @Override
+    public Optional<String> whyNot(Catalog next) {
+        return ask(
+                present ->
+                        present.node()
+                                .node()
+                                .whyNotPropose(present.node().now(), next.configuration()));
+    }
+
+    @Override
+    public CompletableFuture<Notice.ProposalEnded> propose(long base, Catalog next) {
+        CompletableFuture<Notice.ProposalEnded> ended = new CompletableFuture<>();
+        tell(
+                present -> {
+                    present.node().notices().expect(next.configuration().configVersion(), ended);
+                    present.node().happened(new Event.Propose(base, next.configuration().text()));
+                });
+        return ended;
+    }
+
+    @Override
+    public void fileRead(Catalog file) {
+        tell(present -> present.node().happened(new Event.ConfigRead(file.configuration().text())));
+    }
+
+    @Override
+    public boolean hasArrived(List<Move> moves) {
+        List<Move> placed = moves.stream().filter(it -> !it.to().isEmpty()).toList();
+        ImmutableSet<DatumName> names =
+                placed.stream().map(Move::datum).collect(ImmutableSet.toImmutableSet());
+        return ask(
+                present -> {
+                    Node node = present.node().node();
+                    return placed.stream()
+                                    .allMatch(it -> node.plan().owners(it.datum()).equals(it.to()))
+                            && node.held(names).size() == names.size();
+                });
+    }
+
+    @Override
+    public List<ServerId> behind(long epoch) {
+        return ask(present -> present.node().node().status(present.node().now()).behind(epoch));
+    }
+
+    @Override
+    public void send(ServerId to, Message.Body body) {
+        tell(present -> present.node().keyMessages().send(to, body));
+    }
+
+    @Override
+    public void useKeys(KeyRing keys) {
+        tell(present -> present.endpoint().use(keys));
+    }
+}

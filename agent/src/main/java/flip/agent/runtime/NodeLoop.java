@@ -1,0 +1,439 @@
+package flip.agent.runtime;
+
+import flip.agent.address.HostLook;
+import flip.agent.address.NewAddresses;
+import flip.agent.config.Settings;
+import flip.agent.disk.DiskWriter;
+import flip.agent.disk.StateFile;
+import flip.agent.health.HealthChecks;
+import flip.agent.hooks.Hooks;
+import flip.agent.hooks.NodeAccess;
+import flip.agent.net.PayloadReceiver;
+import flip.agent.net.SealedEndpoint;
+import flip.agent.net.ServerAddresses;
+import flip.membership.Notice;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.membership.wire.Wire;
+import flip.membership.wire.WireException;
+import flip.systems.Event;
+import flip.systems.LastWillMessages;
+import flip.systems.Node;
+import flip.systems.NodeExit;
+import flip.systems.NodeStatus;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.World;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.CatalogCache;
+import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a node on its event loop. Each event reaches the node here, and the node's calls are carried
+ * out from here. No other code touches the node.
+ */
+public final class NodeLoop implements World {
+    private static final Logger log = LoggerFactory.getLogger(NodeLoop.class);
+
+    private final Node node;
+    private final EventLoop loop;
+    private final AgentClock clock;
+    private final ServerAddresses addresses;
+    private final DiskWriter disk;
+    private final DriverAdapter driverAdapter;
+    private final WatchAdapter watchAdapter;
+    private final NewAddresses newAddresses;
+    private final NodeServices nodeServices;
+    private final RunStarter starter;
+    private final HealthChecks health;
+    private final Hooks hooks;
+    private final MoveLog moves;
+    private final KeyMessages keyMessages;
+    private final Inbox inbox;
+    private final NodeTimer timer;
+    private final ClockWatch clockWatch;
+    private final World recorded;
+    private final List<String> unsafe;
+    private final CompletableFuture<NodeExit> nodeExit = new CompletableFuture<>();
+    private final NoticeLog notices = new NoticeLog();
+    private Optional<SealedEndpoint> endpoint = Optional.empty();
+
+    /** Catalog in force; that of the file until a view and its configuration are known. */
+    private Catalog catalog;
+
+    private boolean isInForce;
+    private boolean over;
+    private volatile Optional<HostLook> hostLook = Optional.empty();
+
+    /** Time left of the lease, as of the last step; for the threads of scripts. */
+    private volatile Supplier<Duration> leaseLeft = () -> Duration.ZERO;
+
+    // Calls of one step that wait until the disk and the scripts have started.
+    private final List<Runnable> unsent = new ArrayList<>();
+    private final List<Notice> untold = new ArrayList<>();
+
+    NodeLoop(
+            Node node,
+            EventLoop loop,
+            AgentClock clock,
+            Settings settings,
+            ServerAddresses addresses,
+            StateFile stateFile,
+            NodeServices nodeServices) {
+        this.node = node;
+        this.loop = loop;
+        this.timer = new NodeTimer(loop, clock, () -> guarded(this::tick));
+        this.inbox = new Inbox(loop, event -> guarded(() -> pass(event)));
+        this.clock = clock;
+        this.catalog = settings.catalog();
+        this.addresses = addresses;
+        this.unsafe = nodeServices.unsafe(settings);
+        this.driverAdapter =
+                new DriverAdapter(nodeServices.drivers(), settings, clock, node::leaseUntil);
+        this.watchAdapter =
+                new WatchAdapter(nodeServices.watch(), settings, clock, node::leaseUntil);
+        this.newAddresses = new NewAddresses(nodeServices.watch(), node::held);
+        this.nodeServices = nodeServices;
+        this.starter = new RunStarter(this, nodeServices, driverAdapter, newAddresses, inbox);
+        this.moves = new MoveLog(node, settings.self());
+        NodeAccess access = nodeServices.access(settings.self(), this, moves::plan);
+        this.health = new HealthChecks(access);
+        this.hooks = new Hooks(access);
+        this.keyMessages = nodeServices.keyMessages(settings.self(), this::catalog, this::transmit);
+        this.recorded = nodeServices.stepRecorder().recorded(this);
+        this.disk =
+                new DiskWriter(
+                        stateFile,
+                        loop,
+                        number -> guarded(() -> happened(new Event.Persisted(number))),
+                        nodeServices.broken());
+        this.clockWatch = new ClockWatch(clock, () -> execute(() -> happened(new Event.Ticked())));
+    }
+
+    /** Completed when the node has ended. */
+    CompletableFuture<NodeExit> nodeExit() {
+        return nodeExit;
+    }
+
+    /** Starts the node. Messages that came in before are lost, as on any network. */
+    void start(SealedEndpoint bound) {
+        execute(
+                () -> {
+                    endpoint = Optional.of(bound);
+                    nodeServices.watch().tells(this::tell);
+                    health.use(catalog);
+                    lookForCatalog(); // A view may have been agreed before a restart.
+                    happened(new Event.Ticked());
+                    nodeServices.drivers().tell(this::tell);
+                });
+    }
+
+    /** Queues an event for the node. Any thread may call this. */
+    void tell(Event event) {
+        inbox.add(event);
+    }
+
+    /** Runs a task on the event loop. Any thread may call this. */
+    public void execute(Runnable task) {
+        loop.execute(() -> guarded(task));
+    }
+
+    /** Takes a payload from the network. Only on the event loop. */
+    void received(InetSocketAddress from, PayloadReceiver.Way way, byte[] payload) {
+        guarded(
+                () -> {
+                    try {
+                        Message message = Wire.decode(payload);
+                        if (endpoint.isEmpty() || keyMessages.take(message)) {
+                            return;
+                        }
+                        if (way == PayloadReceiver.Way.DATAGRAM) {
+                            // First, because the answer needs the address.
+                            addresses.received(from, message);
+                        }
+                        happened(new Event.Received(message));
+                    } catch (WireException e) {
+                        log.debug("packet from {}: {}", from, e.getMessage());
+                        endpoint.ifPresent(bound -> bound.refused(from));
+                    }
+                });
+    }
+
+    Moment now() {
+        return clock.now();
+    }
+
+    boolean isLeased() {
+        return node.leaseUntil().isAfter(clock.now());
+    }
+
+    NoticeLog notices() {
+        return notices;
+    }
+
+    KeyMessages keyMessages() {
+        return keyMessages;
+    }
+
+    /** Status of the node. Only on the event loop. */
+    public NodeStatus status() {
+        return node.status(clock.now());
+    }
+
+    /** The node, for questions only. Only on the event loop. */
+    public Node node() {
+        return node;
+    }
+
+    HealthChecks health() {
+        return health;
+    }
+
+    WatchAdapter watch() {
+        return watchAdapter;
+    }
+
+    /** View in force. Only on the event loop. */
+    public View view() {
+        return node.view();
+    }
+
+    /** Catalog in force, or that of the file until it is known. Only on the event loop. */
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** Cuts the node off from all events. Only on the event loop. */
+    void stop() {
+        over = true;
+        timer.cancel();
+        health.stop();
+        clockWatch.close();
+    }
+
+    /** The port. The node takes no step before there is one. */
+    private SealedEndpoint bound() {
+        return endpoint.orElseThrow();
+    }
+
+    public DiskWriter disk() {
+        return disk;
+    }
+
+    /** Passes an event ahead of the queue; false if no node runs. Only on the event loop. */
+    public boolean happened(Event event) {
+        inbox.passChecks(); // First, or the node could take data despite a failed check.
+        return pass(event);
+    }
+
+    private boolean pass(Event event) {
+        if (over || endpoint.isEmpty()) {
+            return false;
+        }
+        if (event instanceof Event.Reported batch) {
+            batch.reports().forEach(this::reported);
+        }
+        compareClocks(); // Before each use of a lease.
+        step(event);
+        if (event instanceof Event.DriverEnded ended) {
+            nodeServices.drivers().endTakenIn(ended.driver());
+            hostLook.ifPresent(HostLook::changed);
+        }
+        driverAdapter.renew();
+        watchAdapter.renew();
+        moves.stepped();
+        wake();
+        return true;
+    }
+
+    /** Ends all leases if the clock has stood still while time went on. */
+    private void compareClocks() {
+        long guardNanos = catalog.configuration().timing().guard().toNanos();
+        if (clock.wallRanAhead(Duration.ofNanos(guardNanos / 2))) {
+            // This may be a copy of a virtual machine, or one that was reset.
+            bound().renewSalt();
+            step(new Event.ClockJumped());
+        }
+    }
+
+    private void step(Event event) {
+        if (over) {
+            return;
+        }
+        Moment now = clock.now();
+        nodeServices.stepRecorder().stepBegins(now, event);
+        long epoch = view().epoch();
+        node.step(now, event, recorded);
+        leaseLeft = clock.left(node.leaseUntil());
+        lookForCatalog();
+        // After the write of the state has begun. To seal and send takes a good part of its time.
+        unsent.forEach(Runnable::run);
+        unsent.clear();
+        nodeServices.stepRecorder().stepEnded();
+        if (view().epoch() != epoch) {
+            // By now, addresses that have moved away are no longer watched.
+            nodeServices.watch().announceAll();
+            hostLook.ifPresent(HostLook::changed);
+        }
+    }
+
+    /**
+     * Wraps each task on the event loop. Netty would log an exception and go on, with a node that
+     * took half a step or that nothing wakes any more.
+     */
+    private void guarded(Runnable task) {
+        try {
+            try {
+                task.run();
+            } finally {
+                // Last, because a log line takes longer than what it reports.
+                untold.forEach(notices::tell);
+                untold.clear();
+            }
+            if (!over) { // After the log, where a cause must come before its effect.
+                hooks.stepped(isLeased(), node.dueFences());
+            }
+        } catch (RuntimeException | Error e) {
+            over = true;
+            nodeServices.broken().accept(e);
+        }
+    }
+
+    private void wake() {
+        if (!over) {
+            if (node.isAnythingHeld()) {
+                clockWatch.lookWithin(leaseLeft.get());
+            }
+            timer.set(Moment.earlier(node.wakeAt(), driverAdapter.wakeAt()));
+        }
+    }
+
+    private void tick() {
+        newAddresses.look();
+        moves.look();
+        happened(new Event.Ticked());
+    }
+
+    // Calls of the node.
+
+    @Override
+    public void send(ServerId to, Message message) {
+        addresses.sent(message);
+        unsent.add(() -> transmit(to, message));
+    }
+
+    private void transmit(ServerId to, Message message) {
+        addresses.send(bound(), message.header().sender(), to, Wire.encode(message));
+    }
+
+    @Override
+    public void persist(PersistentState persistentState, long number) {
+        if (!unsafe.isEmpty() && persistentState.isFounding()) {
+            // A cluster forms only when every voter has written its first view.
+            ended(new NodeExit.Halted("no new cluster forms: " + String.join("; ", unsafe)));
+        } else {
+            disk.submit(number, Wire.encodeState(persistentState));
+        }
+    }
+
+    @Override
+    public void run(Run run) {
+        inbox.runBegins();
+        watchAdapter.begins(run);
+        hooks.begins(run);
+        starter.run(run);
+    }
+
+    /** Tells any thread the time left of the lease, which may have begun in this very step. */
+    Supplier<Duration> leaseLeft() {
+        leaseLeft = clock.left(node.leaseUntil());
+        return () -> leaseLeft.get();
+    }
+
+    @Override
+    public void cancel(long run, Duration grace) {
+        starter.cancel(run, grace);
+    }
+
+    @Override
+    public void hurry(long run, Duration limit) {
+        nodeServices.drivers().hurry(run, limit);
+    }
+
+    @Override
+    public void defend(String system, String datum) {
+        nodeServices.watch().defend(system, datum);
+    }
+
+    @Override
+    public void handOver(LastWillMessages lastWill) {
+        driverAdapter.handOver(lastWill, addresses::of, bound()::sealedDatagram);
+    }
+
+    @Override
+    public void takeBack(String driver) {
+        nodeServices.drivers().takeBack(driver);
+    }
+
+    @Override
+    public void tell(Notice notice) {
+        if (notice instanceof Notice.ContactsHeard) {
+            nodeServices.watch().contacts(notice.sentence());
+        } else {
+            untold.add(notice);
+        }
+    }
+
+    @Override
+    public void ended(NodeExit how) {
+        stop();
+        nodeExit.complete(how);
+    }
+
+    /** Takes the catalog of the view in force. Its text may arrive later than the view. */
+    private void lookForCatalog() {
+        if (!isInForce || !CatalogCache.isOf(view(), catalog)) {
+            nodeServices.catalogs().inForce(view()).ifPresent(this::use);
+        }
+    }
+
+    private void use(Catalog found) {
+        catalog = found;
+        isInForce = true;
+        addresses.use(catalog.configuration().roster());
+        nodeServices.agreed().accept(catalog);
+        driverAdapter.use(catalog);
+        watchAdapter.use(catalog);
+        newAddresses.use(catalog);
+        hostLook.ifPresent(look -> look.use(found));
+        health.use(catalog);
+    }
+
+    /** Names who looks at the host after a failure, a new view or a new catalog. */
+    void tells(HostLook look) {
+        hostLook = Optional.of(look);
+    }
+
+    /** Tells the address watch and the hooks when a run has ended. */
+    private void reported(Event.Report report) {
+        if (report instanceof Event.RunEnded end) {
+            if (!(end.runOutcome() instanceof RunOutcome.Succeeded)) {
+                hostLook.ifPresent(HostLook::soon);
+            }
+            watchAdapter.ended(end.run(), end.runOutcome());
+            hooks.ended(end.run(), end.runOutcome());
+        }
+    }
+}

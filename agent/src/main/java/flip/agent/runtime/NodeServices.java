@@ -1,0 +1,61 @@
+package flip.agent.runtime;
+
+import flip.agent.address.AddressWatch;
+import flip.agent.config.Settings;
+import flip.agent.driver.DriverRegistry;
+import flip.agent.dump.StepRecorder;
+import flip.agent.hooks.NodeAccess;
+import flip.agent.hooks.ProgramRunner;
+import flip.agent.plugins.Plugins;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.CatalogCache;
+import flip.systems.placement.Plan;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Services that outlast a node.
+ *
+ * @param catalogs that were read
+ * @param scripts for runs of scripts
+ * @param drivers for runs by drivers
+ * @param watch on the addresses that are held
+ * @param programs for checks, hooks and jobs
+ * @param plugins of this host
+ * @param keys of this server
+ * @param stepRecorder of the node
+ * @param broken gets the cause when an invariant is broken; does not return
+ * @param agreed gets each catalog under which data may be held here
+ */
+public record NodeServices(
+        CatalogCache catalogs,
+        ScriptAdapter scripts,
+        DriverRegistry drivers,
+        AddressWatch watch,
+        ProgramRunner programs,
+        Plugins plugins,
+        KeyService keys,
+        StepRecorder stepRecorder,
+        Consumer<Throwable> broken,
+        Consumer<Catalog> agreed) {
+    /** What checks and hooks need of one node. */
+    NodeAccess access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
+        return new NodeAccess(self, loop::execute, loop::tell, plans, programs, plugins);
+    }
+
+    KeyMessages keyMessages(
+            ServerId self, Supplier<Catalog> inForce, BiConsumer<ServerId, Message> send) {
+        return new KeyMessages(self, keys, () -> inForce.get().configuration().roster(), send);
+    }
+
+    /** Reasons why this server forms no new cluster: those of its file, or else a stored key. */
+    List<String> unsafe(Settings settings) {
+        return settings.unsafe().isEmpty()
+                ? keys.unsafeForNewCluster().stream().toList()
+                : settings.unsafe();
+    }
+}

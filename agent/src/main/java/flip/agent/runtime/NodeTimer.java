@@ -1,0 +1,65 @@
+package flip.agent.runtime;
+
+import flip.membership.protocol.Moment;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Wakes the node when something is due, less than a millisecond late. Only on the event loop. */
+final class NodeTimer {
+    /** A tick that is later than this means that this process, or the host, has paused. */
+    private static final Duration LATE = Duration.ofMillis(20);
+
+    private static final long MILLISECOND_NANOS = 1_000_000;
+
+    private final EventLoop loop;
+    private final AgentClock clock;
+    private final Runnable tick;
+    private final Runnable ended = this::ended;
+
+    private Future<?> timer;
+    private Moment dueAt = Moment.FOREVER;
+
+    NodeTimer(EventLoop loop, AgentClock clock, Runnable tick) {
+        this.loop = loop;
+        this.clock = clock;
+        this.tick = tick;
+        timer = loop.newSucceededFuture(null);
+    }
+
+    /** Has the node tick at this moment, and not as set before. */
+    void set(Moment at) {
+        long leftNanos = at.since(clock.now()).toNanos();
+        if (at.equals(dueAt) && leftNanos < MILLISECOND_NANOS) {
+            return; // A stream of events must not put the tick off.
+        }
+        cancel();
+        dueAt = at;
+        // Netty sleeps for whole milliseconds, and spins through a fraction. So the timer starts
+        // again after each event, with whole milliseconds.
+        long millis = (leftNanos + MILLISECOND_NANOS - 1) / MILLISECOND_NANOS;
+        timer = loop.schedule(ended, millis, TimeUnit.MILLISECONDS);
+    }
+
+    void cancel() {
+        timer.cancel(false);
+    }
+
+    /**
+     * After a pause, first reads what waits on the sockets, so that no server is suspected too
+     * early. The event loop reads between two rounds of tasks.
+     */
+    private void ended() {
+        if (clock.now().since(dueAt).compareTo(LATE) > 0) {
+            timer = loop.schedule(this::tick, 1, TimeUnit.MILLISECONDS);
+        } else {
+            tick();
+        }
+    }
+
+    private void tick() {
+        dueAt = Moment.FOREVER;
+        tick.run();
+    }
+}

@@ -1,0 +1,287 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.agent.address.AddressWatch;
+import flip.agent.address.HostLook;
+import flip.agent.config.Settings;
+import flip.agent.disk.StateFile;
+import flip.agent.disk.StateFileContent;
+import flip.agent.dump.NodeStart;
+import flip.agent.net.ListenAddress;
+import flip.agent.net.SealedEndpoint;
+import flip.agent.net.ServerAddresses;
+import flip.agent.plugins.Plugins;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.Server;
+import flip.membership.wire.Wire;
+import flip.membership.wire.WireException;
+import flip.systems.Event;
+import flip.systems.Node;
+import flip.systems.NodeExit;
+import flip.systems.catalog.CatalogCache;
+import flip.systems.catalog.DatumName;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node from its start to its end, with its port and the thread that writes its state. */
+public final class RunningNode implements AutoCloseable {
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
+    /** Time for the disk to write the last state. */
+    private static final Duration LAST_WRITE = Duration.ofSeconds(2);
+
+    /** Time for which status tells of an address that was missing. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+
+    private static final String IN_USE_BEFORE =
+            " is on this host already, and stays: flip takes it over when the cluster is formed";
+
+    private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
+
+    private final EventLoop loop;
+    private final NodeLoop node;
+    private final ServerAddresses addresses;
+    private final SealedEndpoint endpoint;
+    private final AddressWatch watch;
+    private final HostLook hostLook;
+    private final Plugins plugins;
+
+    /** Held addresses that were not here at the last look. Only on the event loop. */
+    private ImmutableSet<DatumName> gone = ImmutableSet.of();
+
+    /** When addresses were gone at two looks in a row. Only on the event loop. */
+    private final Map<DatumName, Long> removedNanos = new TreeMap<>();
+
+    /** Addresses of this host at the last look, whoever put them there. Only on the event loop. */
+    private ImmutableSet<DatumName> present = ImmutableSet.of();
+
+    /** Addresses of other servers that were here at the last look. Only on the event loop. */
+    private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
+
+    /** Those of them that were there at the look before, too, although they are released. */
+    private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
+
+    /**
+     * Loads the persistent state, opens the port, and starts the node. If one of that fails, the
+     * message of the exception is one line.
+     */
+    public RunningNode(
+            Settings settings,
+            StateFile file,
+            EventLoopGroup group,
+            AgentClock clock,
+            NodeServices nodeServices)
+            throws IOException {
+        Optional<PersistentState> persistentState = loadState(file);
+        long seed = new SecureRandom().nextLong();
+        log.info("seed {}", seed);
+        ClusterConfig configuration = settings.catalog().configuration();
+        NodeStart nodeStart =
+                new NodeStart(
+                        settings.self(), clock.now(), seed, configuration.text(), persistentState);
+        nodeServices.stepRecorder().nodeStarts(nodeStart);
+        Node core = core(nodeStart, settings, nodeServices.catalogs(), file);
+        InetSocketAddress at = listenAt(settings);
+        addresses = new ServerAddresses(configuration.roster(), at.getAddress());
+        loop = group.next();
+        // Data that were acquired under an older catalog may still have to be released.
+        nodeServices.catalogs().all().forEach(nodeServices.agreed());
+        node = new NodeLoop(core, loop, clock, settings, addresses, file, nodeServices);
+        endpoint = SealedEndpoint.bind(group, at, nodeServices.keys().ring(), node::received);
+        watch = nodeServices.watch();
+        plugins = nodeServices.plugins();
+        HostLook.Found before = HostLook.now(settings.catalog(), settings.self(), at.getAddress());
+        hostLook =
+                new HostLook(
+                        settings.self(),
+                        at.getAddress(),
+                        settings.catalog(),
+                        before,
+                        nodeServices.drivers(),
+                        nodeServices.scripts()::whyNotRun,
+                        found -> node.execute(() -> looked(found)));
+        node.tells(hostLook);
+        watch.tellsOfLinks(hostLook::linksChange);
+        node.start(endpoint);
+        // Before this server comes up. Otherwise others would release data for it that it cannot
+        // hold.
+        node.execute(() -> looked(before));
+        hostLook.begin(watch::isReady);
+    }
+
+    /**
+     * Tells the node which addresses are misplaced here, and which systems this host cannot hold.
+     */
+    private void looked(HostLook.Found found) {
+        present = found.present();
+        ImmutableSet<DatumName> now =
+                found.present().stream()
+                        .filter(node.node()::isStranded)
+                        .collect(ImmutableSet.toImmutableSet());
+        now.forEach(name -> node.tell(new Event.Found(name.system(), name.datum())));
+        returning = Sets.intersection(misplaced, now).immutableCopy();
+        misplaced = now;
+        node.health().looked(found.lacking());
+        lookAfterHeld(found.absent());
+    }
+
+    /** Has an address put back that somebody removed unnoticed, as where no address watch runs. */
+    private void lookAfterHeld(ImmutableSet<DatumName> absent) {
+        ImmutableSet<DatumName> before = gone;
+        gone = absent.stream().filter(node.watch()::holds).collect(ImmutableSet.toImmutableSet());
+        for (DatumName name : Sets.intersection(before, gone)) {
+            removedNanos.put(name, System.nanoTime());
+            node.tell(new Event.Lost(name.system(), name.datum(), "it is not on this host"));
+        }
+        removedNanos.values().removeIf(at -> System.nanoTime() - at > REMEMBERED.toNanos());
+    }
+
+    private static Node core(
+            NodeStart nodeStart, Settings settings, CatalogCache catalogs, StateFile file)
+            throws IOException {
+        try {
+            return nodeStart.node(settings.catalog(), catalogs);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    file.path() + ": " + e.getMessage() + "; run the version that wrote it");
+        }
+    }
+
+    public CompletableFuture<NodeExit> nodeExit() {
+        return node.nodeExit();
+    }
+
+    public NodeLoop node() {
+        return node;
+    }
+
+    public SealedEndpoint endpoint() {
+        return endpoint;
+    }
+
+    /**
+     * Sentences for an operator who need not act: claims of other hosts go unnoticed here, or flip
+     * will take over an address that is in use. Only on the event loop.
+     */
+    public List<String> warnings() {
+        Stream<String> inUse =
+                node.view().isFormed()
+                        ? Stream.of()
+                        : present.stream().map(name -> name + IN_USE_BEFORE);
+        return Stream.concat(watch.trouble().stream(), inUse).toList();
+    }
+
+    /** Problems of this host that the node does not see. */
+    public List<String> hostTroubles() {
+        return Stream.of(
+                        endpoint.trouble().stream(),
+                        node.health().reasons().stream(),
+                        plugins.problems().stream(),
+                        hostLook.troubles().stream(),
+                        returning.stream().map(RunningNode::putBack),
+                        removedNanos.keySet().stream().map(RunningNode::removed))
+                .flatMap(it -> it)
+                .toList();
+    }
+
+    private static String removed(DatumName name) {
+        return name
+                + " was missing on this host for seconds: another program removes it, or this"
+                + " agent hung";
+    }
+
+    private static String putBack(DatumName name) {
+        return name
+                + " belongs to another server, but another program puts it on this host again and"
+                + " again";
+    }
+
+    /** Passes an event to the node. */
+    public void tell(Event event) {
+        node.tell(event);
+    }
+
+    /**
+     * Stops the node, and returns whether its last state is on the disk. Only then may another node
+     * use the disk.
+     */
+    public boolean stopAndFinishDisk() {
+        stop();
+        return node.disk().close(LAST_WRITE);
+    }
+
+    @Override
+    public void close() {
+        hostLook.close();
+        stop();
+        endpoint.close();
+        addresses.close();
+        boolean done = node.disk().close(LAST_WRITE);
+        log.debug("the last state {}", done ? "is on the disk" : "could not be written");
+    }
+
+    private void stop() {
+        loop.submit(node::stop).awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Loads the persistent state; empty for a new server, or one whose disk was lost. */
+    private static Optional<PersistentState> loadState(StateFile file) throws IOException {
+        StateFileContent stateFileContent = file.load();
+        if (stateFileContent instanceof StateFileContent.TooNew tooNew) {
+            throw new IOException(file.path() + ": " + tooNew.reason());
+        }
+        if (stateFileContent instanceof StateFileContent.Damaged damaged) {
+            file.setAside(
+                    "it is damaged: " + damaged.reason() + "; this server joins as a new one",
+                    Optional.empty());
+        }
+        if (stateFileContent instanceof StateFileContent.Payload payload) {
+            try {
+                return Optional.of(Wire.decodeState(payload.bytes()));
+            } catch (WireException e) {
+                if (Wire.isStateOfOtherVersion(payload.bytes())) {
+                    // The file is whole. Setting it aside would forget promises that are still
+                    // valid.
+                    throw new IOException(
+                            file.path()
+                                    + ": "
+                                    + e.getMessage()
+                                    + "; run the version that wrote it");
+                }
+                file.setAside(
+                        "it is damaged: " + e.getMessage() + "; this server joins as a new one",
+                        Optional.empty());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static InetSocketAddress listenAt(Settings settings) throws IOException {
+        Server self =
+                settings.catalog().configuration().roster().find(settings.self()).orElseThrow();
+        try {
+            return new InetSocketAddress(ListenAddress.of(settings.bindHost()), self.port());
+        } catch (UnknownHostException e) {
+            throw new IOException(
+                    "cannot listen: "
+                            + settings.bindHost()
+                            + " has no address; set `ip` or `bind` to an address of this host");
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package flip.agent.runtime;
+
+import flip.agent.plugins.Plugins;
+import flip.agent.script.ScriptFolders.Found;
+import flip.agent.script.ScriptRun;
+import flip.agent.script.ScriptRunner;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.Tool;
+import flip.systems.catalog.Verb;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the node's script runs to the script runner. What a script prints is logged here. Its
+ * outcome is logged by the node.
+ */
+public final class ScriptAdapter {
+    private static final Logger log = LoggerFactory.getLogger("flip.scripts");
+
+    private final ScriptRunner runner;
+    private final Plugins plugins;
+    private final Path workingDirectory;
+
+    public ScriptAdapter(ScriptRunner runner, Plugins plugins, Path workingDirectory) {
+        this.plugins = plugins;
+        this.runner = runner;
+        this.workingDirectory = workingDirectory;
+    }
+
+    /**
+     * Starts a run. The outcome arrives on a thread of the runner.
+     *
+     * @param leaseLeft tells the time left of the lease; also called on such a thread
+     */
+    // If the stage fails, that is a fault in flip, and is reported as a failed run.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    void run(Run run, Supplier<Duration> leaseLeft, BiConsumer<Long, RunOutcome> ended) {
+        // I3: nothing is acquired that this host would refuse to release.
+        Optional<String> refusal = runner.whyNotOffered(run.tool().name(Verb.DOWN));
+        if (refusal.isPresent() && !run.script().startsWith(Tool.PLUGIN)) {
+            ended.accept(run.id(), new RunOutcome.NotStarted(refusal.get()));
+            return;
+        }
+        String what = run.system() + " " + run.datum() + ": " + run.script();
+        log.debug("{} starts ({})", what, run.verb());
+        start(
+                        new ScriptRun(
+                                run.id(),
+                                run.script(),
+                                List.of(run.datum(), run.configJson()),
+                                run.environment(),
+                                workingDirectory,
+                                run.limit(),
+                                run.verb() == Verb.DOWN,
+                                run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE),
+                        line -> log.info("{} says: {}", what, line))
+                .exceptionally(
+                        fault ->
+                                new RunOutcome.Failed(
+                                        Duration.ZERO, "the run failed inside flip: " + fault))
+                .thenAccept(outcome -> ended.accept(run.id(), outcome));
+    }
+
+    /** Tells why a script or driver cannot be started. Empty if it can. */
+    Optional<String> whyNotRun(String script) {
+        return !script.startsWith(Tool.PLUGIN)
+                        && runner.find(script) instanceof Found.Nothing nothing
+                ? Optional.of(nothing.reason())
+                : Optional.empty();
+    }
+
+    /** Ends a run early, after this grace. A run that is already over has been reported. */
+    void cancel(long run, Duration grace) {
+        plugins.cancel(run);
+        if (!runner.cancel(run, grace)) {
+            log.debug("run {} was over before it could be cancelled", run);
+        }
+    }
+
+    private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
+        return run.script().startsWith(Tool.PLUGIN) ? plugins.run(run) : runner.run(run, sink);
+    }
+}

@@ -1,0 +1,311 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableList;
+import flip.agent.config.AgreedCatalogReader;
+import flip.agent.net.KeyRing;
+import flip.agent.net.OpenResult;
+import flip.agent.net.Opener;
+import flip.agent.net.Sealer;
+import flip.membership.Notice;
+import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
+import flip.membership.wire.Wire;
+import flip.membership.wire.WireException;
+import flip.systems.Event;
+import flip.systems.LastWillMessages;
+import flip.systems.Node;
+import flip.systems.NodeExit;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.World;
+import flip.systems.catalog.CatalogReader;
+import flip.systems.placement.Draft;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Cluster of three servers in memory, in which one fails a check, crashes and leaves. Takeovers are
+ * rare, and Java loads and links code when it first runs. So this cluster runs that code before the
+ * first real takeover. It has no clock, socket, disk or script, and does not reach the node of this
+ * server.
+ */
+public final class WarmUpCluster {
+    /** Addresses and ports are there because they must be. Nothing is ever sent to them. */
+    private static final String CONFIGURATION =
+            """
+            {
+              "quorum": 2, "gossip_interval": 1000, "ping_timeout": 1500,
+              "servers": {
+                "a": {"priority": 1, "ip": "127.0.0.1", "port": 1, "systems": ["s"]},
+                "b": {"priority": 2, "ip": "127.0.0.1", "port": 2, "systems": ["s"]},
+                "c": {"ip": "127.0.0.1", "port": 3}
+              },
+              "cluster": {"system": {"s": {
+                "alive": "alive", "down": "down", "type": "shard", "no_quorum_policy": "stop",
+                "data": ["1", "2"]
+              }}}
+            }
+            """;
+
+    private static final List<ServerId> SERVERS =
+            List.of(new ServerId("a"), new ServerId("b"), new ServerId("c"));
+
+    /** Enough for each kind of takeover. With more, Java would compile megabytes of code. */
+    private static final int MOVES = 3;
+
+    /** Rests, as a multiple of the time between them: the node needs the processor. */
+    private static final int RESTS = 9;
+
+    /** Time limit. On a slow host fewer takeovers must do. */
+    private static final Duration LONGEST = Duration.ofMinutes(1);
+
+    private static final Logger log = LoggerFactory.getLogger(WarmUpCluster.class);
+
+    /** Longest time without a rest. The node must not wait for longer. */
+    private static final long SLICE_NANOS = 5_000_000;
+
+    private final Duration longest;
+    private final int rests;
+    private final long startNanos = System.nanoTime();
+    private long restedNanos = startNanos;
+    private final TreeMap<ServerId, Player> players = new TreeMap<>();
+    private final Queue<Runnable> next = new ArrayDeque<>();
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final KeyRing keys = KeyRing.of("warm-up");
+    private final Sealer sealer = new Sealer(keys, new SecureRandom());
+    private final Opener opener = new Opener(keys);
+    private Moment now = new Moment(0);
+
+    private WarmUpCluster(Duration longest, int rests) {
+        this.longest = longest;
+        this.rests = rests;
+    }
+
+    /** Begins to play, on a thread of its own, with a tenth of a processor. */
+    public static void begin() {
+        Thread thread = new Thread(() -> play(MOVES, LONGEST, RESTS), "flip-warm-up");
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(
+                (where, cause) ->
+                        log.warn("the warm-up failed, so the first takeover takes longer", cause));
+        thread.start();
+    }
+
+    /**
+     * Plays this many takeovers, or fewer if the time is over. Returns how many were completed.
+     *
+     * @param rests length of the rests, as a multiple of the time between them
+     */
+    static int play(int moves, Duration longest, int rests) {
+        WarmUpCluster warmUpCluster = new WarmUpCluster(longest, rests);
+        SERVERS.forEach(id -> warmUpCluster.players.put(id, warmUpCluster.new Player(id)));
+        int done = warmUpCluster.played(moves);
+        log.debug("warm-up: {} takeovers", done);
+        return done;
+    }
+
+    private int played(int moves) {
+        players.values().forEach(Player::start);
+        awaitAllUp();
+        List<Consumer<Player>> faults = List.of(this::failCheck, this::crash, this::leave);
+        int done = 0;
+        while (done < moves && !isOver()) {
+            faults.get(done % faults.size()).accept(players.firstEntry().getValue());
+            done += isOver() ? 0 : 1;
+        }
+        return done;
+    }
+
+    private void failCheck(Player owner) {
+        owner.check(Fitness.FALLING);
+        owner.check(Fitness.UNFIT);
+        await(() -> !owner.holds());
+        owner.check(Fitness.FIT);
+        await(owner::holds);
+    }
+
+    private void crash(Player owner) {
+        owner.node = Optional.empty();
+        restart(owner);
+    }
+
+    private void leave(Player owner) {
+        owner.happens(new Event.Leave());
+        restart(owner);
+    }
+
+    private void restart(Player owner) {
+        await(() -> owner.node.isEmpty() && !players.lastEntry().getValue().seesUp(owner.id));
+        owner.start();
+        awaitAllUp();
+    }
+
+    private boolean isOver() {
+        return System.nanoTime() - startNanos > longest.toNanos();
+    }
+
+    private void awaitAllUp() {
+        await(() -> players.values().stream().allMatch(Player::isUp));
+    }
+
+    private void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean() && !isOver()) {
+            step();
+        }
+    }
+
+    /** Runs the next task. If there is none, moves the time on. */
+    private void step() {
+        long played = System.nanoTime() - restedNanos;
+        if (played > SLICE_NANOS) {
+            LockSupport.parkNanos(played * rests);
+            restedNanos = System.nanoTime();
+        }
+        Runnable first = next.poll();
+        if (first != null) {
+            first.run();
+            return;
+        }
+        Moment wakeAt = Moment.FOREVER;
+        for (Player player : players.values()) {
+            wakeAt = Moment.earlier(wakeAt, player.wakeAt());
+        }
+        now = Moment.later(now, wakeAt);
+        for (Player player : players.values()) {
+            if (!player.wakeAt().isAfter(now)) {
+                player.happens(new Event.Ticked());
+            }
+        }
+    }
+
+    /** One server, which carries out each call at once. */
+    private final class Player implements World {
+        private final ServerId id;
+        private Optional<PersistentState> persistentState = Optional.empty();
+        private Optional<Node> node = Optional.empty();
+
+        Player(ServerId id) {
+            this.id = id;
+        }
+
+        void start() {
+            CatalogReader reader = new AgreedCatalogReader(id);
+            node =
+                    Optional.of(
+                            new Node(
+                                    id,
+                                    Draft.first(reader.read(CONFIGURATION)),
+                                    reader,
+                                    persistentState,
+                                    random.split(),
+                                    now,
+                                    Rules.ALL));
+            happens(new Event.Ticked());
+        }
+
+        void happens(Event event) {
+            next.add(() -> node.ifPresent(present -> present.step(now, event, this)));
+        }
+
+        void check(Fitness fitness) {
+            Event.Checked finding =
+                    new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up");
+            happens(new Event.Reported(ImmutableList.of(finding)));
+            await(() -> node.orElseThrow().view().fitness(id, "s") == fitness);
+        }
+
+        boolean holds() {
+            return node.filter(Node::isAnythingHeld).isPresent();
+        }
+
+        boolean isUp() {
+            return node.filter(present -> present.leaseUntil().isAfter(now)).isPresent();
+        }
+
+        boolean seesUp(ServerId server) {
+            return node.filter(present -> present.view().isUp(server)).isPresent();
+        }
+
+        Moment wakeAt() {
+            return node.map(Node::wakeAt).orElse(Moment.FOREVER);
+        }
+
+        @Override
+        public void send(ServerId to, Message message) {
+            OpenResult openResult =
+                    opener.open(sealer.seal(Wire.encode(message)), Sealer.FRAME_LIMIT_BYTES);
+            if (!(openResult instanceof OpenResult.Payload payload)) {
+                throw new AssertionError("cannot open our own packet: " + openResult);
+            }
+            try {
+                Objects.requireNonNull(players.get(to))
+                        .happens(new Event.Received(Wire.decode(payload.bytes())));
+            } catch (WireException e) {
+                throw new AssertionError(
+                        "cannot read what this version has written: " + message, e);
+            }
+        }
+
+        @Override
+        public void persist(PersistentState latest, long number) {
+            try {
+                persistentState = Optional.of(Wire.decodeState(Wire.encodeState(latest)));
+            } catch (WireException e) {
+                throw new AssertionError("cannot read what this version has written: " + latest, e);
+            }
+            happens(new Event.Persisted(number));
+        }
+
+        @Override
+        public void run(Run run) {
+            Event.Report end =
+                    new Event.RunEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
+            happens(new Event.Reported(ImmutableList.of(end)));
+        }
+
+        /** The end of the run is already queued. */
+        @Override
+        public void cancel(long run, Duration grace) {}
+
+        /** The end of the run is already queued. */
+        @Override
+        public void hurry(long run, Duration limit) {}
+
+        /** No data are held by a driver here. */
+        @Override
+        public void handOver(LastWillMessages lastWill) {}
+
+        @Override
+        public void takeBack(String driver) {}
+
+        @Override
+        public void defend(String system, String datum) {}
+
+        @Override
+        public void tell(Notice notice) {
+            // For the log. The first text of each kind takes milliseconds.
+            String unused = NoticeLog.sentence(notice);
+        }
+
+        @Override
+        public void ended(NodeExit nodeExit) {
+            node = Optional.empty();
+        }
+    }
+}

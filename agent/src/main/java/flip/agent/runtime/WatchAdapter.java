@@ -1,0 +1,111 @@
+package flip.agent.runtime;
+
+import flip.agent.address.AddressWatch;
+import flip.agent.config.Settings;
+import flip.agent.config.WatchedAddresses;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.Catalog;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * Tells the address watch which addresses this server holds, from the end of each {@code alive} to
+ * the begin of {@code down}, and until when it may announce them. That is the end of the quorum's
+ * lease. After that another server may have the addresses, and its clients must not be drawn away.
+ * Only on the event loop.
+ */
+final class WatchAdapter {
+    /** A lease that grew by less than this part of L is not passed on. */
+    private static final int PARTS = 20;
+
+    private final AddressWatch watch;
+    private final ServerId self;
+    private final AgentClock clock;
+    private final Supplier<Moment> quorumLease;
+    private final Map<Long, Run> alives = new TreeMap<>();
+
+    /** Addresses from the end of {@code alive} to the begin of {@code down}. */
+    private final Set<DatumName> held = new TreeSet<>();
+
+    private Catalog catalog;
+    private Moment announceUntil = Moment.NEVER;
+
+    /**
+     * Makes the adapter. Nothing is held yet.
+     *
+     * @param settings with the catalog of the file, until {@link #use} names the one in force
+     * @param quorumLease end of the lease that the quorum has granted
+     */
+    WatchAdapter(
+            AddressWatch watch, Settings settings, AgentClock clock, Supplier<Moment> quorumLease) {
+        this.watch = watch;
+        this.self = settings.self();
+        this.clock = clock;
+        this.quorumLease = quorumLease;
+        this.catalog = settings.catalog();
+        use(catalog);
+    }
+
+    /** Takes the catalog that is in force now. */
+    void use(Catalog inForce) {
+        catalog = inForce;
+        watch.want(WatchedAddresses.isAnyOf(catalog, self));
+        watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(catalog));
+    }
+
+    /** Notes the begin of a run. */
+    void begins(Run run) {
+        if (run.verb() == Verb.DOWN) {
+            held.remove(new DatumName(run.system(), run.datum()));
+            watch.unwatch(run.system(), run.datum());
+        } else if (isWatched(run)) {
+            alives.put(run.id(), run);
+        }
+    }
+
+    private boolean isWatched(Run run) {
+        return Optional.ofNullable(catalog.systems().get(run.system()))
+                .map(SystemSpec::kind)
+                .filter(kind -> WatchedAddresses.is(kind, run.datum(), run.environment()))
+                .isPresent();
+    }
+
+    /** Notes the end of a run. */
+    void ended(long id, RunOutcome runOutcome) {
+        Run run = alives.remove(id);
+        if (run != null && runOutcome instanceof RunOutcome.Succeeded) {
+            held.add(new DatumName(run.system(), run.datum()));
+            watch.watch(run.system(), run.datum(), run.configJson());
+        }
+    }
+
+    /** Tells whether an address is held here. */
+    boolean holds(DatumName name) {
+        return held.contains(name);
+    }
+
+    /** Passes on the lease if it has grown, and something is held or about to be. */
+    void renew() {
+        if (held.isEmpty() && alives.isEmpty()) {
+            return;
+        }
+        Moment now = clock.now();
+        Duration length = catalog.configuration().timing().pingTimeout();
+        Moment until = quorumLease.get();
+        if (until.isAfter(now) && until.since(announceUntil).toNanos() > length.toNanos() / PARTS) {
+            announceUntil = until;
+            watch.renew(until.since(now));
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package flip.agent.telemetry;
+
+import com.google.common.base.Ascii;
+import flip.agent.api.PastEvent;
+import flip.agent.os.FileAccess;
+import flip.agent.os.TextSanitizer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The latest events of this server, in two files of {@code data_dir}. A line has id, time, kind and
+ * text, with tabs between them. Nobody waits for the disk to write. Thread-safe.
+ */
+public final class EventFile implements AutoCloseable {
+    /** Size at which the newer file replaces the older one. */
+    static final int LIMIT_BYTES = 512 * 1024;
+
+    /** Most events in one answer. */
+    static final int MOST = 1000;
+
+    private static final int LONGEST_TEXT = 2000;
+    private static final int TAIL_BYTES = 16 * 1024;
+
+    private final Path newer;
+    private final Path older;
+    private final LogQueue queue;
+    private long lastId;
+
+    public EventFile(Path dataDir) {
+        newer = dataDir.resolve("events");
+        older = dataDir.resolve("events.old");
+        queue =
+                new LogQueue(
+                        new Appender(),
+                        LogQueue.LIMIT_BYTES,
+                        count ->
+                                add(
+                                        "agent",
+                                        count
+                                                + " events are missing here: the disk did not take them"));
+        try {
+            for (Path file : List.of(older, newer)) {
+                read(file, TAIL_BYTES).forEach(event -> lastId = Math.max(lastId, event.id()));
+            }
+        } catch (IOException e) {
+            add("agent", "earlier events cannot be read: " + e);
+        }
+        queue.write('\n'); // A crash may have left half a line.
+    }
+
+    synchronized void add(String kind, String text) {
+        String line =
+                ++lastId
+                        + "\t"
+                        + Instant.now().truncatedTo(ChronoUnit.MILLIS)
+                        + "\t"
+                        + kind
+                        + "\t"
+                        + Ascii.truncate(TextSanitizer.printable(text), LONGEST_TEXT, "...")
+                        + "\n";
+        byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
+        queue.write(bytes, 0, bytes.length);
+    }
+
+    /** The first events after the one with that id. */
+    public List<PastEvent> after(long id) throws IOException {
+        long from;
+        synchronized (this) {
+            if (id == lastId) {
+                return List.of();
+            }
+            from = id > lastId ? 0 : id; // The files were deleted.
+        }
+        // The newer one first: if it is renamed meanwhile, its events come twice, and are not lost.
+        Stream<PastEvent> latest = read(newer, 2 * LIMIT_BYTES);
+        return Stream.concat(read(older, 2 * LIMIT_BYTES), latest)
+                .filter(event -> event.id() > from)
+                .distinct()
+                .limit(MOST)
+                .toList();
+    }
+
+    /** Reads the end of a file, and skips damaged lines. */
+    private static Stream<PastEvent> read(Path file, int bytes) throws IOException {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || isForeign(file)) {
+            return Stream.of();
+        }
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            in.skipNBytes(Math.max(0, Files.size(file) - bytes));
+            String text = new String(in.readNBytes(bytes), StandardCharsets.UTF_8);
+            return Pattern.compile("(?m)^(\\d{1,18})\t([\\dT:.-]+Z)\t(\\w+)\t(.*)\n")
+                    .matcher(text)
+                    .results()
+                    .filter(it -> isTime(it.group(2)))
+                    .map(
+                            it ->
+                                    new PastEvent(
+                                            Long.parseLong(it.group(1)),
+                                            it.group(2),
+                                            it.group(3),
+                                            TextSanitizer.printable(it.group(4))));
+        }
+    }
+
+    private static boolean isTime(String text) {
+        try {
+            Instant unused = Instant.parse(text);
+            return true;
+        } catch (DateTimeParseException e) {
+            return false;
+        }
+    }
+
+    private static boolean isForeign(Path file) {
+        return FileAccess.of(file, LinkOption.NOFOLLOW_LINKS)
+                .filter(FileAccess::isForeign)
+                .isPresent();
+    }
+
+    /** Waits a moment for the last events. */
+    @Override
+    public void close() {
+        queue.close();
+    }
+
+    private final class Appender extends OutputStream {
+        @Override
+        public void write(int oneByte) throws IOException {
+            write(new byte[] {(byte) oneByte});
+        }
+
+        @Override
+        public void write(byte[] line, int from, int length) throws IOException {
+            if (isForeign(newer)) {
+                throw new IOException(newer + " belongs to another user");
+            }
+            if (newer.toFile().length() > LIMIT_BYTES) {
+                Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
+            }
+            try (FileChannel out =
+                    FileChannel.open(
+                            newer,
+                            Set.of(
+                                    StandardOpenOption.CREATE,
+                                    StandardOpenOption.APPEND,
+                                    LinkOption.NOFOLLOW_LINKS),
+                            PosixFilePermissions.asFileAttribute(
+                                    PosixFilePermissions.fromString("rw-------")))) {
+                out.write(ByteBuffer.wrap(line, from, length));
+            }
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * What the agent records for its operator: the log and the journal of events.
+ *
+ * <p>May use the core, {@code os} and {@code api}.
+ */
+@NullMarked
+package flip.agent.telemetry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package flip.agent.api;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Agent for a test, which overrides the answers that it needs. This agent has joined no cluster, so
+ * it refuses all that needs the agreed document. Any other question fails the test.
+ */
+public interface FakeAgent extends AdminSource {
+    private static OrderFailed refusal() {
+        return new OrderFailed(OrderFailed.REFUSED, "this server has not joined a cluster yet");
+    }
+
+    @Override
+    default ConfigReport config() {
+        throw refusal();
+    }
+
+    @Override
+    default Explanation explain(String system, String datum) {
+        throw refusal();
+    }
+
+    @Override
+    default CompletableFuture<OrderAnswer> order(OrderRequest request) {
+        throw refusal();
+    }
+
+    @Override
+    default CompletableFuture<KeyReport> keys() {
+        throw refusal();
+    }
+
+    @Override
+    default List<PastEvent> events(long afterId) {
+        return List.of();
+    }
+
+    @Override
+    default StatusReport status() {
+        throw new AssertionError("nobody asks for the status");
+    }
+
+    @Override
+    default String plan(List<String> down, List<String> up) {
+        throw new AssertionError("nobody asks for a plan");
+    }
+
+    @Override
+    default byte[] dump() {
+        throw new AssertionError("nobody asks for a dump");
+    }
+
+    @Override
+    default RecoveryReport recover(List<String> lost) {
+        throw new AssertionError("nobody asks for a recovery");
+    }
+
+    @Override
+    default RecoveryReport recovery() {
+        throw new AssertionError("nobody asks for a recovery");
+    }
+}

@@ -1,0 +1,72 @@
+package flip.agent.api;
+
+import flip.agent.api.StatusReport.DatumReport;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.StatusReport.Health;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.api.StatusReport.ServerReport;
+import flip.agent.api.StatusReport.SystemReport;
+import java.util.List;
+import java.util.Map;
+
+/** Status reports for tests. */
+public final class Reports {
+    private Reports() {}
+
+    /** Report of the documented cluster, as flip1 sees it while flip2 is down. */
+    public static StatusReport of(Health health) {
+        return new StatusReport(
+                "flip1",
+                new StatusReport.AgentProcess("1.0", 42, 61_000),
+                health,
+                health == Health.HEALTHY ? List.of() : List.of("flip2 is down"),
+                List.of(),
+                "running",
+                "0000000000000001",
+                3,
+                "0000000000000002",
+                1,
+                7,
+                7,
+                0,
+                new StatusReport.Quorum(2, 2, 3),
+                new StatusReport.Lease(true, 1_234),
+                "",
+                Map.of(
+                        "flip1",
+                        new ServerReport(
+                                "up", 61_000, 3, true, true, 0, 0, true, List.of(), 7, false),
+                        "flip2",
+                        new ServerReport(
+                                "down", 5_000, 2, true, false, 9_100, 420, false, List.of(), -1,
+                                true)),
+                Map.of(
+                        "ip",
+                        new SystemReport(
+                                "shard",
+                                "freeze",
+                                Map.of(
+                                        "192.168.0.1",
+                                        new DatumReport(
+                                                "192.168.0.1",
+                                                List.of("flip1"),
+                                                health == Health.HEALTHY ? "alive" : "failed",
+                                                2,
+                                                "exit code 1",
+                                                List.of("flip"))))),
+                Map.of(
+                        "ip_driver",
+                        new DriverReport(
+                                "gone",
+                                3_000,
+                                0,
+                                "",
+                                false,
+                                "driver ip_driver has ended, with exit code 1")),
+                Map.of(
+                        "ip", new LayersReport("ip_driver", false, "none"),
+                        "jobs", new LayersReport("", false, "")),
+                Map.of("datagram_sent", 12L),
+                new StatusReport.Disk(0, ""));
+    }
+}

@@ -1,0 +1,131 @@
+package flip.agent.control;
+
+import flip.agent.api.OrderAnswer;
+import flip.agent.api.OrderRequest;
+import flip.agent.api.PlanPreview;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
+import flip.agent.config.Settings;
+import flip.agent.net.KeyRing;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.script.ScriptFolders;
+import flip.membership.Notice.ProposalEnded;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Catalog;
+import flip.systems.placement.Draft;
+import flip.systems.placement.Move;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The desk of server a, in a cluster that is up and agrees to everything at once. The other servers
+ * have the keys that a has.
+ */
+final class InstantCluster implements ClusterAccess {
+    static final String FILE =
+            """
+            {"key": "a key of sixteen or more", "data_dir": "%s",
+             "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job"]},
+                         "b": {"ip": "127.0.0.1", "port": 2, "systems": ["job"]},
+                         "c": {"ip": "127.0.0.1", "port": 3, "systems": ["job"]}},
+             "cluster": {"system": {"job": {"alive": "up", "down": "down",
+                 "data": ["1", {"id": "2", "prefer": "b"}, {"id": "g", "group": ["3", "4"]}]}}}}
+            """;
+
+    final Settings settings;
+    final ClusterKeys keys;
+    final OrderDesk desk;
+    volatile Catalog document;
+
+    /** Answers whether moves are complete. */
+    volatile Predicate<List<Move>> arrival = moves -> true;
+
+    /** Answers which servers have not acted on the agreement. */
+    volatile Supplier<List<ServerId>> behind = List::of;
+
+    private final Map<ServerId, KeyExchange> others = new TreeMap<>();
+
+    InstantCluster(Path folder) {
+        this(folder, "127.0.0.1");
+    }
+
+    InstantCluster(Path folder, String address) {
+        Path file = folder.resolve("flip.json");
+        ReadResult read =
+                ConfigurationFile.read(
+                        FILE.replace("127.0.0.1", address).formatted(folder),
+                        file,
+                        new LocalIdSource.Named("a"),
+                        false);
+        settings = ((ReadResult.Accepted) read).settings();
+        document = Draft.first(settings.catalog());
+        keys = new ClusterKeys(settings, this);
+        ThisHost host = new ThisHost(settings, it -> new ScriptFolders.Found.Nothing("none here"));
+        desk = new OrderDesk(file, host, this, keys);
+    }
+
+    /** Gives an order. Its fields have apostrophes for quotes. */
+    OrderAnswer order(String fields) {
+        return desk.order(OrderRequest.of("{" + fields.replace('\'', '"') + "}")).join();
+    }
+
+    /** Has a server keep its present keys, whatever is agreed later. */
+    synchronized void keepKeys(ServerId server) {
+        List<String> kept = keys.secrets();
+        others.put(server, new KeyExchange(server, this, () -> kept));
+    }
+
+    Agreed now() {
+        return new Agreed(PlanPreview.allUp(document), document, true);
+    }
+
+    @Override
+    public Optional<Agreed> agreed() {
+        return Optional.of(now());
+    }
+
+    @Override
+    public Optional<String> whyNot(Catalog next) {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<ProposalEnded> propose(long base, Catalog next) {
+        document = next;
+        keys.follow(now());
+        return CompletableFuture.completedFuture(
+                new ProposalEnded(
+                        next.configuration().configVersion(), ProposalEnded.Outcome.CONFIRMED, ""));
+    }
+
+    @Override
+    public void fileRead(Catalog file) {}
+
+    @Override
+    public List<ServerId> behind(long epoch) {
+        return behind.get();
+    }
+
+    @Override
+    public boolean hasArrived(List<Move> moves) {
+        return arrival.test(moves);
+    }
+
+    @Override
+    public synchronized void send(ServerId to, Message.Body body) {
+        others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets))
+                .received(settings.self(), body)
+                .ifPresent(answer -> keys.received(to, answer));
+    }
+
+    @Override
+    public void useKeys(KeyRing ring) {}
+}

@@ -1,0 +1,63 @@
+package flip.agent.control;
+
+import flip.agent.api.Answers;
+import flip.agent.api.OrderFailed;
+import flip.agent.api.OrderRequest;
+import flip.agent.config.AgreedCatalogReader;
+import flip.agent.fuzz.Folder;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.SystemSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Fuzz test: each line is the body of an order. It is refused in words and changes nothing, or
+ * makes a document that every server reads alike.
+ */
+public final class OrderFuzz {
+    private static final int MOST_ORDERS = 12;
+
+    private OrderFuzz() {}
+
+    /** Entry point of the fuzzer. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        try (Folder folder = new Folder()) {
+            InstantCluster cluster = new InstantCluster(folder.path());
+            new String(input, StandardCharsets.UTF_8)
+                    .lines()
+                    .limit(MOST_ORDERS)
+                    .forEach(body -> give(cluster, body));
+        }
+    }
+
+    private static void give(InstantCluster cluster, String body) {
+        ClusterConfig before = cluster.document.configuration();
+        try {
+            Answers.write(cluster.desk.order(OrderRequest.of(body)).join());
+        } catch (IllegalArgumentException | CompletionException e) {
+            Throwable refusal = e instanceof CompletionException ? e.getCause() : e;
+            boolean isInWords =
+                    refusal instanceof OrderFailed
+                            || (refusal instanceof IllegalArgumentException
+                                    && refusal.getClass() == IllegalArgumentException.class
+                                    && refusal.getMessage() != null);
+            if (!isInWords || !cluster.document.configuration().equals(before)) {
+                throw new AssertionError("no clean refusal of " + body, e);
+            }
+            return;
+        }
+        ClusterConfig made = cluster.document.configuration();
+        for (ServerId server : made.roster().ids()) {
+            if (!new AgreedCatalogReader(server).read(made.text()).configuration().equals(made)) {
+                throw new AssertionError(server + " reads another document after " + body);
+            }
+        }
+        for (SystemSpec spec : cluster.document.systems().values()) {
+            for (DataGroup group : spec.groups()) {
+                Answers.write(cluster.desk.explain(spec.name(), group.name()));
+            }
+        }
+    }
+}

@@ -1,0 +1,343 @@
+package flip.agent.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.StatusReport.Health;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.View;
+import flip.systems.NodeStatus;
+import flip.systems.NodeStatus.DatumStatus;
+import flip.systems.NodeStatus.GroupStatus;
+import flip.systems.NodeStatus.HoldingState;
+import flip.systems.NodeStatus.ServerStatus;
+import flip.systems.NodeStatus.SystemStatus;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The verdict of a status report, and its reasons. */
+class StatusReportBuilderTest {
+    private static final ServerId SELF = new ServerId("flip");
+    private static final ServerId OTHER = new ServerId("flip1");
+
+    private boolean formed = true;
+    private boolean othersLeased = true;
+    private Duration since = Duration.ofSeconds(4);
+    private Duration behind = Duration.ZERO;
+    private long settled = 9;
+    private int reached = 2;
+    private boolean leased = true;
+    private String otherState = "up";
+    private boolean suspected;
+    private boolean inOtherCluster;
+    private ImmutableSortedMap<DatumName, String> rivals = ImmutableSortedMap.of();
+    private ImmutableSet<Header.Problem> told = ImmutableSet.of();
+    private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
+    private ImmutableList<ServerId> intended = ImmutableList.of(SELF);
+    private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty(), false);
+    private Optional<String> waitingFor = Optional.empty();
+    private Optional<String> diskTrouble = Optional.empty();
+
+    private StatusReport report() {
+        NodeStatus status =
+                new NodeStatus(
+                        SELF,
+                        new Incarnation(0x1234, 5),
+                        NodeStatus.Phase.RUNNING,
+                        view(),
+                        3,
+                        2,
+                        2,
+                        reached,
+                        leased,
+                        Duration.ofMillis(700),
+                        9,
+                        ImmutableSortedMap.of(
+                                SELF,
+                                server("up", false, ImmutableSet.of()),
+                                OTHER,
+                                server(otherState, suspected, told)),
+                        ImmutableSortedMap.of(
+                                "ip",
+                                new SystemStatus(
+                                        SystemSpec.Kind.SHARD,
+                                        SystemSpec.NoQuorumPolicy.STOP,
+                                        ImmutableSortedMap.of(
+                                                "10.0.0.1",
+                                                new GroupStatus(
+                                                        intended,
+                                                        ImmutableSortedMap.of("10.0.0.1", here),
+                                                        ImmutableSortedSet.of(OTHER))))),
+                        waitingFor,
+                        0,
+                        4,
+                        rivals);
+        return StatusReportBuilder.report(
+                status,
+                new StatusReportBuilder.AgentPart(
+                        new StatusReport.AgentProcess("1", 2, 3),
+                        Map.of("x", 1L),
+                        drivers,
+                        layers,
+                        diskTrouble,
+                        List.of(),
+                        List.of(),
+                        status.configurationVersion(),
+                        List.of()));
+    }
+
+    private View view() {
+        if (!formed) {
+            return View.NONE;
+        }
+        ServerState up = new ServerState(new Incarnation(1, 5), ServerState.State.UP, true);
+        return new View(
+                77,
+                1,
+                9,
+                new ConfigVersion(3, 1),
+                Duration.ZERO,
+                2,
+                ImmutableSortedMap.of(SELF, up, OTHER, up),
+                exclusions);
+    }
+
+    private ServerStatus server(
+            String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
+        return new ServerStatus(
+                state,
+                since,
+                5,
+                true,
+                true,
+                Duration.ofMillis(12),
+                Duration.ofNanos(345_678),
+                othersLeased,
+                problems,
+                settled,
+                behind,
+                suspected,
+                inOtherCluster);
+    }
+
+    private Map<String, DriverReport> drivers = Map.of();
+    private Map<String, LayersReport> layers = Map.of();
+
+    @Test
+    void aDriverThatIsNotReadyIsAProblemWhereItIsNeededHere() {
+        drivers =
+                Map.of(
+                        "ready", new DriverReport("ready", 1, 2, "will", false, ""),
+                        "needless", new DriverReport("gone", 1, 0, "", false, ""),
+                        "needed", new DriverReport("starting", 1, 2, "", false, "it waits"));
+        layers =
+                Map.of(
+                        "a", new LayersReport("ready", true, "nftables"),
+                        "b", new LayersReport("needed", false, ""),
+                        "c", new LayersReport("", false, ""));
+
+        StatusReport report = report();
+
+        assertThat(report.problems()).containsExactly("driver needed is starting: it waits");
+        assertThat(report.health()).isEqualTo(Health.DEGRADED);
+        assertThat(StatusReport.fromJson(report.toJson())).isEqualTo(report);
+    }
+
+    @Test
+    void aMissingKernelLeaseIsAProblem() {
+        drivers = Map.of("d", new DriverReport("ready", 1, 2, "kernel_lease=none", false, ""));
+        layers = Map.of("ip", new LayersReport("d", false, LayersReport.NONE));
+
+        assertThat(report().problems())
+                .singleElement()
+                .asString()
+                .contains("ip should have a kernel lease", "driver d has none");
+    }
+
+    @Test
+    void aClusterWithEachDatumInItsPlaceIsHealthy() {
+        StatusReport report = report();
+
+        assertThat(report.health()).isEqualTo(Health.HEALTHY);
+        assertThat(report.problems()).isEmpty();
+        assertThat(report.identity()).isEqualTo("0000000000001234");
+        assertThat(report.quorum()).isEqualTo(new StatusReport.Quorum(2, 2, 2));
+        assertThat(report.systems().keySet()).containsExactly("ip");
+        assertThat(StatusReport.fromJson(report.toJson())).isEqualTo(report);
+    }
+
+    @Test
+    void theJsonHasTheNamesThatProgramsRead() {
+        assertThat(report().toJson())
+                .contains("\"health\": \"healthy\"")
+                .contains("\"configuration_version\": 3")
+                .contains("\"no_quorum_policy\": \"stop\"")
+                .contains("\"round_trip_us\": 345")
+                .contains("\"here\": \"alive\"")
+                .contains("\"left_ms\": 700");
+    }
+
+    @Test
+    void aServerThatIsDownDegrades() {
+        otherState = "down";
+
+        assertThat(report().health()).isEqualTo(Health.DEGRADED);
+        assertThat(report().problems()).containsExactly("flip1 is down");
+    }
+
+    @Test
+    void anotherServerWithoutALeaseIsAProblemUnlessItHasJustComeUp() {
+        othersLeased = false;
+        assertThat(report().problems()).containsExactly("flip1 has no lease");
+
+        since = Duration.ofSeconds(2);
+        assertThat(report().problems()).isEmpty();
+    }
+
+    @Test
+    void aSuspicionDegrades() {
+        suspected = true;
+
+        assertThat(report().problems()).containsExactly("flip1 does not answer flip");
+    }
+
+    @Test
+    void aServerThatStaysBehindTheViewIsAProblem() {
+        behind = Duration.ofSeconds(3);
+        assertThat(report().problems()).isEmpty();
+
+        settled = 8;
+        assertThat(report().problems()).contains("flip1 has not carried out the last agreement");
+
+        behind = Duration.ofSeconds(2);
+        assertThat(report().problems()).isEmpty();
+    }
+
+    @Test
+    void aServerInAnotherClusterIsNamedAndItsViewsDoNotCount() {
+        settled = 10;
+        inOtherCluster = true;
+
+        assertThat(report().problems())
+                .anyMatch(it -> it.startsWith("flip1 runs in another cluster"))
+                .noneMatch(it -> it.contains("last agreement"));
+    }
+
+    @Test
+    void aServerKnowsThatAnotherActsOnALaterView() {
+        settled = 10;
+
+        assertThat(report().problems()).contains("flip has not heard of the last agreement");
+    }
+
+    @Test
+    void everyServerShowsTheProblemsOfTheOthers() {
+        told = ImmutableSet.copyOf(Header.Problem.values());
+
+        assertThat(report().health()).isEqualTo(Health.DEGRADED);
+        assertThat(report().problems())
+                .containsExactly(
+                        "flip1 does not have all of its data yet",
+                        "flip1 reaches another server only through a third: a link is cut",
+                        "flip1 has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it",
+                        "flip1 cannot write to its disk: its vote is missing");
+    }
+
+    @Test
+    void aDatumThatNobodyCanHoldDegrades() {
+        intended = ImmutableList.of();
+
+        assertThat(report().problems()).containsExactly("nobody can hold ip 10.0.0.1");
+    }
+
+    @Test
+    void aDatumThatIsNotWhereItShouldBeDegrades() {
+        here = new DatumStatus(HoldingState.ACQUIRING, 0, Optional.empty(), false);
+
+        assertThat(report().problems())
+                .containsExactly("ip 10.0.0.1 should be alive here and is acquiring");
+    }
+
+    @Test
+    void aServerWithoutALeaseSaysWhyADatumIsNotHere() {
+        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
+        leased = false;
+
+        assertThat(report().problems())
+                .containsExactly(
+                        "flip has no lease", "ip 10.0.0.1 is not held here without a lease");
+    }
+
+    @Test
+    void aScriptThatFailsDegradesWithItsReason() {
+        here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("exit code 3"), false);
+
+        assertThat(report().problems())
+                .containsExactly("the script of ip 10.0.0.1 failed here 2 times: exit code 3");
+    }
+
+    @Test
+    void everyServerTellsWhichServerIsNotGivenADatum() {
+        exclusions = ImmutableSortedSet.of(new Exclusion(OTHER, "ip", "10.0.0.1"));
+
+        assertThat(report().problems())
+                .containsExactly("ip 10.0.0.1 is not given to flip1, because it failed there");
+    }
+
+    @Test
+    void anAddressThatAnotherMachineUsesDegrades() {
+        rivals = ImmutableSortedMap.of(new DatumName("ip", "10.0.0.1"), "02:00:00:00:00:11");
+
+        assertThat(report().problems())
+                .containsExactly("ip 10.0.0.1 is also claimed by 02:00:00:00:00:11");
+    }
+
+    @Test
+    void aDiskThatCannotBeWrittenDegrades() {
+        diskTrouble = Optional.of("the disk is full");
+
+        assertThat(report().health()).isEqualTo(Health.DEGRADED);
+        assertThat(report().disk().trouble()).isEqualTo("the disk is full");
+    }
+
+    @Test
+    void aServerWithoutALeaseIsDegraded() {
+        leased = false;
+
+        assertThat(report().problems()).containsExactly("flip has no lease");
+    }
+
+    @Test
+    void tooFewVotersAreNoQuorum() {
+        reached = 1;
+
+        assertThat(report().health()).isEqualTo(Health.NO_QUORUM);
+        assertThat(report().problems())
+                .containsExactly("no quorum: 1 of 2 voters reached, 2 needed");
+    }
+
+    @Test
+    void aClusterThatIsNotFormedHasNoQuorumAndTheReportSaysWhatItWaitsFor() {
+        formed = false;
+        waitingFor = Optional.of("no answer yet from flip1");
+
+        assertThat(report().health()).isEqualTo(Health.NO_QUORUM);
+        assertThat(report().problems()).containsExactly("waiting: no answer yet from flip1");
+    }
+}

@@ -1,0 +1,189 @@
+package flip.agent.plugins;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import flip.agent.script.ScriptRun;
+import flip.plugin.Plugin;
+import flip.systems.RunOutcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PluginsTest {
+    private static final Duration LIMIT = Duration.ofMillis(500);
+
+    @TempDir private Path folder;
+
+    private record Doing(String name, Supplier<Optional<String>> work)
+            implements Plugin.Check, Plugin.Driver {
+        @Override
+        public Optional<String> failure(String system) {
+            return work.get();
+        }
+
+        @Override
+        public Optional<String> alive(String datum, Map<String, String> variables) {
+            return work.get();
+        }
+
+        @Override
+        public Optional<String> down(String datum, Map<String, String> variables) {
+            return Optional.empty();
+        }
+    }
+
+    private record Hearing(String name, Runnable work) implements Plugin.Listener {
+        @Override
+        public void assigned(
+                String system, String datum, List<String> owners, List<String> previous) {
+            work.run();
+        }
+
+        @Override
+        public void happened(String system, String datum, boolean held) {
+            work.run();
+        }
+    }
+
+    @Test
+    void listenersThatThrowOrHangHoldUpNoOther() {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        AtomicInteger heard = new AtomicInteger();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("bad", new Hearing("bad", CompletableFuture.failedFuture(new Error())::join));
+        plugins.add("hung", new Hearing("hung", end::join));
+        plugins.add("sound", new Hearing("sound", heard::incrementAndGet));
+
+        plugins.tell(it -> it.happened("web", "x", true));
+        plugins.tell(it -> it.happened("web", "x", false));
+
+        await().until(() -> heard.get() == 2 && !plugins.problems().isEmpty());
+        assertThat(plugins.problems()).singleElement().asString().contains("bad (listener)");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> plugins.problems().toString().contains("hung (listener) is switched"));
+        end.complete(null);
+    }
+
+    @Test
+    void whatThrowsOrIsBrokenIsNamedAndCostsNothingElse() throws IOException {
+        Files.writeString(folder.resolve("broken.jar"), "noise");
+        Plugins plugins = Plugins.load(folder);
+        plugins.add(
+                "bad",
+                new Doing(
+                        "bad",
+                        () -> {
+                            throw new StackOverflowError("deep");
+                        }));
+        plugins.add("good", new Doing("good", () -> Optional.of("cold")));
+
+        assertThat(plugins.failure("bad", "web", LIMIT)).isEmpty();
+
+        assertThat(plugins.failure("good", "web", LIMIT)).contains("cold");
+        assertThat(plugins.problems().toString())
+                .containsSubsequence(
+                        "bad (check) is switched off", "deep", "broken.jar is switched off");
+    }
+
+    /** Below a folder such as /tmp, that user could lead the link to any folder, at any time. */
+    @Test
+    void noJarIsLoadedThroughALinkOfAnotherUser() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
+        Files.writeString(folder.resolve("a.jar"), "noise");
+        Path link = Files.createSymbolicLink(folder.resolve("link"), folder);
+        Files.setAttribute(link, "unix:uid", 65534, LinkOption.NOFOLLOW_LINKS);
+
+        assertThat(Plugins.load(link).problems().toString()).contains("other users can change it");
+    }
+
+    /** Another user could put it back between the look at its owner and its use. */
+    @Test
+    void aJarWhoseOwnerIsNotKnownIsNotLoaded() throws IOException {
+        Files.createSymbolicLink(folder.resolve("a.jar"), folder.resolve("away"));
+
+        assertThat(Plugins.load(folder).problems().toString()).contains("cannot find the owner of");
+    }
+
+    /** A plugin may quote its config, which comes from any server. */
+    @Test
+    void theReasonOfADriverHasNoControlCharacters() {
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("slow", new Doing("slow", () -> Optional.of("zone \u001b[32m\nforged")));
+
+        assertThat(run(plugins, false).reason()).contains("forged").doesNotContain("\u001b", "\n");
+    }
+
+    @Test
+    void noDownSucceedsWhileAnAliveHangs() {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("slow", new Doing("slow", answer::join));
+
+        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Failed.class);
+        assertThat(run(plugins, true)).isInstanceOf(RunOutcome.NotStarted.class);
+        assertThat(run(plugins, false).reason()).isEqualTo("plugin slow is switched off");
+        answer.complete(Optional.empty());
+
+        await().until(() -> run(plugins, true) instanceof RunOutcome.Succeeded);
+        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
+        assertThat(plugins.problems()).isEmpty();
+    }
+
+    @Test
+    void aLateCheckIsOffOnlyUntilItsCallReturns() {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        AtomicInteger calls = new AtomicInteger();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add(
+                "slow",
+                new Doing(
+                        "slow",
+                        () -> calls.incrementAndGet() == 1 ? answer.join() : Optional.of("cold")));
+
+        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        assertThat(plugins.problems()).singleElement().asString().contains("while a call hangs");
+        answer.complete(Optional.empty());
+
+        await().until(() -> plugins.failure("slow", "web", LIMIT).equals(Optional.of("cold")));
+        assertThat(plugins.problems()).isEmpty();
+    }
+
+    @Test
+    void aSlowCheckLeavesTheDriverOn() {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        Plugins plugins = Plugins.load(folder);
+        plugins.add("slow", new Doing("slow", answer::join));
+
+        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        answer.complete(Optional.empty());
+
+        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
+    }
+
+    private RunOutcome run(Plugins plugins, boolean down) {
+        return plugins.run(
+                        new ScriptRun(
+                                1,
+                                "plugin/slow",
+                                List.of("x"),
+                                Map.of(),
+                                folder,
+                                LIMIT,
+                                down,
+                                ScriptRun.NO_LEASE))
+                .join();
+    }
+}
