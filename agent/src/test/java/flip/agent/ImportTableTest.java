@@ -4,7 +4,6 @@ import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -12,7 +11,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** Which packages of the agent may import which. */
+/** Which classes of the agent may use which libraries, and which parts of the JDK. */
 class ImportTableTest {
     private static final JavaClasses SHELL =
             new ClassFileImporter()
@@ -22,31 +21,6 @@ class ImportTableTest {
     @Test
     void theAgentsClassesAreFound() {
         assertThat(SHELL.contain(Main.class)).isTrue();
-    }
-
-    @Test
-    void packagesForTheOutsideWorldDoNotUseTheAgent() {
-        noClasses()
-                .that()
-                .resideInAnyPackage(
-                        "flip.agent.config..",
-                        "flip.agent.net..",
-                        "flip.agent.disk..",
-                        "flip.agent.dump..",
-                        "flip.agent.driver..",
-                        "flip.agent.script..",
-                        "flip.agent.admin..",
-                        "flip.agent.cli..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("flip.agent")
-                .because("the agent puts them together; each can be read without it")
-                .check(SHELL);
-    }
-
-    @Test
-    void noPackagesDependOnEachOther() {
-        slices().matching("flip.(**)").should().beFreeOfCycles().check(SHELL);
     }
 
     @Test

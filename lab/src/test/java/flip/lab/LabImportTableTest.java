@@ -1,10 +1,8 @@
 package flip.lab;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -13,7 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import org.junit.jupiter.api.Test;
 
-/** Rules about which package may import which. */
+/** The core and the simulator are pure: they use no clock, thread, socket or file. */
 class LabImportTableTest {
     private static final JavaClasses PURE =
             new ClassFileImporter()
@@ -62,21 +60,6 @@ class LabImportTableTest {
                                                 "org.jspecify.annotations")))
                         .because("the core decides; the agent does");
         rule.check(PURE);
-    }
-
-    @Test
-    void noPackagesOfThePureModulesDependOnEachOther() {
-        slices().matching("flip.(**)").should().beFreeOfCycles().check(PURE);
-    }
-
-    @Test
-    void membershipDoesNotKnowSystems() {
-        noClasses()
-                .that(resideInAPackage("flip.membership.."))
-                .should()
-                .dependOnClassesThat(resideInAPackage("flip.systems.."))
-                .because("who is here does not depend on what there is to hold")
-                .check(PURE);
     }
 
     @Test

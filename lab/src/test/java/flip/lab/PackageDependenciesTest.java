@@ -1,0 +1,176 @@
+package flip.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.Graphs;
+import com.google.common.graph.MutableGraph;
+import flip.lab.e2e.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Enforces which package may use which. It reads the sources, because javac inlines constants: the
+ * bytecode does not show every dependency.
+ */
+class PackageDependenciesTest {
+    private static final String CORE_TABLE =
+            """
+            membership.protocol ->
+            membership.wire     -> membership.protocol
+            membership          -> membership.protocol membership.wire
+            systems.catalog     -> membership.protocol membership.wire
+            systems.placement   -> membership.protocol membership.wire systems.catalog
+            systems             -> membership.protocol membership systems.catalog systems.placement
+            """;
+
+    /** Each may also use the core and {@code os}. The root package may use them all. */
+    private static final String AGENT_TABLE =
+            """
+            os          ->
+            api         ->
+            config      -> config.json
+            config.json ->
+            net         ->
+            disk        ->
+            script      -> config disk
+            dump        ->
+            driver      -> script disk
+            plugins     -> script
+            address     -> driver script config
+            hooks       -> script plugins config
+            health      -> hooks
+            telemetry   -> api
+            runtime     -> address config disk driver dump health hooks net plugins script
+            control     -> runtime api config config.json disk driver dump net script telemetry
+            http        -> api config
+            cli.common  -> api config
+            cli.demo    -> cli.common cli.init api config dump net
+            cli.doctor  -> cli.common api config config.json net script
+            cli.init    -> cli.common config config.json
+            cli.migrate -> cli.common config config.json dump
+            cli.orders  -> cli.common api config config.json script
+            cli         -> cli.common cli.demo cli.doctor cli.init cli.migrate cli.orders
+            cli         -> api config config.json disk driver dump plugins script
+            """;
+
+    /** Each may also use the core. */
+    private static final String LAB_TABLE =
+            """
+            check   ->
+            sim     -> check
+            run     -> sim check
+            e2e     ->
+            measure -> e2e
+            bench   -> measure e2e
+            faults  -> measure e2e
+            """;
+
+    /** The package in an import, or in a qualified name of a class. */
+    private static final Pattern REFERENCE =
+            Pattern.compile("\\b(flip(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z*]");
+
+    private final MutableGraph<String> allowed = GraphBuilder.directed().build();
+
+    PackageDependenciesTest() {
+        List<String> core = addTable("flip.", CORE_TABLE);
+        for (String name : addTable("flip.agent.", AGENT_TABLE)) {
+            allow(name, core);
+            allow(name, List.of("flip.agent.os"));
+            allow("flip.agent", List.of(name));
+        }
+        allow("flip.agent", core);
+        allow("flip.agent.plugins", List.of("flip.plugin"));
+        addTable("flip.lab.", LAB_TABLE).forEach(name -> allow(name, core));
+    }
+
+    @Test
+    void theTableHasNoCycle() {
+        assertThat(Graphs.hasCycle(allowed)).as("the table has a cycle").isFalse();
+    }
+
+    @Test
+    void theTableListsExactlyThePackagesThatExist() throws IOException {
+        assertThat(sources().stream().map(Source::packageName).distinct())
+                .containsExactlyInAnyOrderElementsOf(allowed.nodes());
+    }
+
+    @Test
+    void everySourceKeepsToTheTable() throws IOException {
+        List<String> violations = new ArrayList<>();
+        for (Source source : sources()) {
+            forbiddenPackages(source.packageName(), Files.readString(source.file()))
+                    .forEach(used -> violations.add(source.file() + " uses " + used));
+        }
+
+        assertThat(violations).isEmpty();
+    }
+
+    @Test
+    void importsAndQualifiedNamesAreBothSeen() {
+        String text =
+                """
+                import static flip.agent.script.ScriptRunner.LIMIT;
+                import flip.agent.disk.*;
+                import flip.agent.os.FileAccess;
+                class Example { int code = flip.agent.Agent.HALTED; }
+                """;
+
+        assertThat(forbiddenPackages("flip.agent.config", text))
+                .containsExactly("flip.agent.script", "flip.agent.disk", "flip.agent");
+    }
+
+    private List<String> forbiddenPackages(String from, String text) {
+        return REFERENCE
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .filter(to -> !to.equals(from) && !allowed.hasEdgeConnecting(from, to))
+                .distinct()
+                .toList();
+    }
+
+    /** Allows the arrows of a table, and returns its packages. */
+    private List<String> addTable(String prefix, String table) {
+        List<String> packages = new ArrayList<>();
+        for (String row : table.lines().toList()) {
+            List<String> names =
+                    Splitter.onPattern(" |->")
+                            .omitEmptyStrings()
+                            .splitToStream(row)
+                            .map(prefix::concat)
+                            .toList();
+            packages.add(names.get(0));
+            allow(names.get(0), names);
+        }
+        return packages;
+    }
+
+    private void allow(String from, List<String> targets) {
+        allowed.addNode(from);
+        targets.stream().filter(to -> !to.equals(from)).forEach(to -> allowed.putEdge(from, to));
+    }
+
+    private record Source(String packageName, Path file) {}
+
+    private static List<Source> sources() throws IOException {
+        List<Source> sources = new ArrayList<>();
+        for (String module : List.of("membership", "systems", "agent", "lab")) {
+            Path root = Repository.root().resolve(module + "/src/main/java");
+            try (Stream<Path> files = Files.walk(root)) {
+                for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
+                    String folder = String.valueOf(root.relativize(file).getParent());
+                    sources.add(new Source(folder.replace('/', '.'), file));
+                }
+            }
+        }
+        return sources;
+    }
+}
