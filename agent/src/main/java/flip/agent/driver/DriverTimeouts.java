@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param reply for the first answer to {@code clock}, and for giving a last will back
  * @param exit from closing the input of a process to killing it
  */
-record DriverTimeouts(Duration hello, Duration reply, Duration exit) {
-    static final DriverTimeouts DEFAULT =
+public record DriverTimeouts(Duration hello, Duration reply, Duration exit) {
+    public static final DriverTimeouts DEFAULT =
             new DriverTimeouts(Duration.ofSeconds(5), Duration.ofSeconds(5), DriverProcess.GRACE);
 }
