@@ -21,6 +21,7 @@ import flip.agent.http.AdminServer;
 import flip.agent.os.FileAccess;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.ShellWords;
+import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
 import flip.agent.runtime.AgentClock;
 import flip.agent.runtime.NodeLink;
@@ -310,7 +311,7 @@ final class Agent {
     }
 
     private Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "flip-node");
+        Thread thread = Threads.create("flip-node", task);
         thread.setUncaughtExceptionHandler((where, cause) -> broken.accept(cause));
         return thread;
     }

@@ -1,6 +1,6 @@
 package flip.agent;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import flip.agent.os.Threads;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.Catalog;
@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -42,14 +41,7 @@ final class AgentShutdown {
     private final Event leave = new Event.Leave();
 
     /** Has its thread from the start: at the time of the stop, there may be none left to start. */
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(
-                    1,
-                    new ThreadFactoryBuilder()
-                            .setNameFormat("flip-shutdown")
-                            .setDaemon(true)
-                            .build(),
-                    new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor timer = Threads.scheduler("flip-shutdown");
 
     private Consumer<Event> node = event -> {};
     private Duration limit;

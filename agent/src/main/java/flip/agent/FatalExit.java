@@ -1,5 +1,6 @@
 package flip.agent;
 
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,8 +56,7 @@ final class FatalExit implements Consumer<Throwable> {
     public synchronized void accept(Throwable cause) {
         try {
             log.error("an invariant is broken, and this agent stops: {}", cause.toString(), cause);
-            Thread writer = new Thread(() -> leave(cause), "flip-broken");
-            writer.setDaemon(true);
+            Thread writer = Threads.create("flip-broken", () -> leave(cause));
             writer.start();
             writer.join(DUMP_LIMIT.toMillis());
             if (writer.isAlive()) {

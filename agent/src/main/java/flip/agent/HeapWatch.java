@@ -1,5 +1,6 @@
 package flip.agent;
 
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
@@ -48,9 +49,7 @@ final class HeapWatch {
     }
 
     void begin() {
-        Thread thread = new Thread(this::watch, "flip-heap");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.create("flip-heap", this::watch).start();
     }
 
     private void watch() {

@@ -4,10 +4,10 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
 import flip.agent.os.Interfaces;
+import flip.agent.os.Threads;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
@@ -27,8 +27,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,8 +74,8 @@ public final class HostLook implements AutoCloseable {
     private final ServerId self;
     private final InetAddress own;
     private final Consumer<Found> found;
-    private final ScheduledExecutorService executor = executor("flip-look");
-    private final ScheduledExecutorService toolExecutor = executor("flip-tools");
+    private final ScheduledExecutorService executor = Threads.scheduler("flip-look");
+    private final ScheduledExecutorService toolExecutor = Threads.scheduler("flip-tools");
     private final DriverRegistry drivers;
     private Future<?> next = CompletableFuture.completedFuture(null);
 
@@ -334,12 +332,5 @@ public final class HostLook implements AutoCloseable {
     public void close() {
         executor.shutdownNow();
         toolExecutor.shutdownNow();
-    }
-
-    private static ScheduledExecutorService executor(String name) {
-        return new ScheduledThreadPoolExecutor(
-                1,
-                new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build(),
-                new ThreadPoolExecutor.DiscardPolicy());
     }
 }

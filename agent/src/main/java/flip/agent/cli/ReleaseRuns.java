@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multimaps;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
@@ -81,7 +82,10 @@ final class ReleaseRuns implements AutoCloseable {
 
     private ExecutorService turns(SystemSpec system) {
         return turns.computeIfAbsent(
-                system.name(), name -> Executors.newFixedThreadPool(system.parallel()));
+                system.name(),
+                name ->
+                        Executors.newFixedThreadPool(
+                                system.parallel(), Threads.factory("flip-release")));
     }
 
     /** Releases a datum in each way in which it may have been acquired. */

@@ -2,12 +2,12 @@ package flip.agent.control;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.OrderFailed;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.SharedSecrets;
 import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.systems.catalog.Catalog;
@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -54,11 +53,7 @@ public final class Upkeep implements AutoCloseable {
     private final ClusterAccess cluster;
     private final Proposals proposals;
     private final ClusterKeys keys;
-    private final ScheduledThreadPoolExecutor executor =
-            new ScheduledThreadPoolExecutor(
-                    1,
-                    new ThreadFactoryBuilder().setNameFormat("flip-upkeep").setDaemon(true).build(),
-                    new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor executor = Threads.scheduler("flip-upkeep");
 
     private final OrderTimers orderTimers = new OrderTimers();
     private final AtomicBoolean isWoken = new AtomicBoolean();

@@ -1,8 +1,8 @@
 package flip.agent.disk;
 
 import com.google.common.collect.Comparators;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -56,11 +55,7 @@ public final class DiskWriter implements AutoCloseable {
     private final Timeouts timeouts;
 
     /** A daemon: a disk that never answers must not keep the process from ending. */
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(
-                    1,
-                    new ThreadFactoryBuilder().setNameFormat("flip-disk").setDaemon(true).build(),
-                    new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread = Threads.scheduler("flip-disk");
 
     // All fields below are guarded by this.
     private long newest = Long.MIN_VALUE;

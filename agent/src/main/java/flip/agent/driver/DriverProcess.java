@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.agent.os.Threads;
 import flip.agent.script.HostProcesses;
 import flip.agent.script.ScriptExecutor;
 import java.io.BufferedInputStream;
@@ -99,9 +100,7 @@ public final class DriverProcess {
     }
 
     private static Thread thread(String name, Runnable task) {
-        Thread thread = new Thread(task, "flip-driver-" + name);
-        thread.setDaemon(true);
-        return thread;
+        return Threads.create("flip-driver-" + name, task);
     }
 
     long pid() {

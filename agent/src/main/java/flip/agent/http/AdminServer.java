@@ -1,6 +1,7 @@
 package flip.agent.http;
 
 import flip.agent.api.AdminSource;
+import flip.agent.os.Threads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -14,7 +15,6 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ public final class AdminServer implements AutoCloseable {
     private static AdminServer listen(Path socket, AdminSource source) throws AdminRefused {
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
-                        1, new DefaultThreadFactory("flip-admin", true), NioIoHandler.newFactory());
+                        1, Threads.factory("flip-admin"), NioIoHandler.newFactory());
         // Without any timer, Netty wakes every second.
         Future<?> unused = group.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.DAYS);
         ServerBootstrap bootstrap =

@@ -1,7 +1,7 @@
 package flip.agent.net;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import flip.agent.net.PayloadReceiver.Way;
+import flip.agent.os.Threads;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class FrameOpener {
                     0,
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(1),
-                    new ThreadFactoryBuilder().setNameFormat("flip-frames").setDaemon(true).build(),
+                    Threads.factory("flip-frames"),
                     new ThreadPoolExecutor.DiscardPolicy()); // Only after the close.
 
     /** Only the thread of the frames calls it. */

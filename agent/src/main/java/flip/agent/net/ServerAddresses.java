@@ -3,9 +3,9 @@ package flip.agent.net;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.net.InetAddresses;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import flip.agent.os.HostNames;
 import flip.agent.os.HostSyntax;
+import flip.agent.os.Threads;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
@@ -49,8 +49,7 @@ public final class ServerAddresses implements AutoCloseable {
     /** Most look-ups at a time. Each takes a thread. */
     private static final int MOST_AT_A_TIME = 16;
 
-    private static final ThreadFactory THREADS =
-            new ThreadFactoryBuilder().setNameFormat("flip-names").setDaemon(true).build();
+    private static final ThreadFactory THREADS = Threads.factory("flip-names");
 
     private static final Logger log = LoggerFactory.getLogger(ServerAddresses.class);
 

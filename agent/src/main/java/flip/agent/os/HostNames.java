@@ -90,9 +90,7 @@ public final class HostNames {
                                 calls.remove(host);
                             }
                         });
-        Thread thread = new Thread(answer, "flip-look-up");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.create("flip-look-up", answer).start();
         return new Call(answer, System.nanoTime() + patience.toNanos());
     }
 

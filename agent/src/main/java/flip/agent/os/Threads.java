@@ -1,6 +1,5 @@
 package flip.agent.os;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -11,16 +10,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
-/** Daemon threads for work that may hang. None exists before it is needed. */
+/**
+ * Makes all threads of flip, and has a shared pool for work that may hang.
+ *
+ * <p>Every thread is a daemon, so none keeps the process from ending. An uncaught exception goes to
+ * the log.
+ */
 public final class Threads {
-    private static final ThreadFactory FACTORY =
-            new ThreadFactoryBuilder().setNameFormat("flip-health-%d").setDaemon(true).build();
+    private static final ThreadFactory FACTORY = factory("flip-worker");
 
     /** Gives each task a thread. */
     public static final ExecutorService POOL = Executors.newCachedThreadPool(FACTORY);
@@ -30,6 +35,31 @@ public final class Threads {
             Executors.newSingleThreadScheduledExecutor(FACTORY);
 
     private Threads() {}
+
+    /** Returns a thread that is not started yet. */
+    public static Thread create(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(Threads::logFailure);
+        return thread;
+    }
+
+    /** Returns a factory whose threads all have this name. */
+    public static ThreadFactory factory(String name) {
+        return task -> create(name, task);
+    }
+
+    /** Returns an executor with one thread of its own. After its shutdown it drops new tasks. */
+    public static ScheduledThreadPoolExecutor scheduler(String name) {
+        return new ScheduledThreadPoolExecutor(
+                1, factory(name), new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    private static void logFailure(Thread thread, Throwable failure) {
+        // Not a field: most commands never log, and should not wait for the log to start.
+        LoggerFactory.getLogger(Threads.class)
+                .error("thread {} has failed", thread.getName(), failure);
+    }
 
     /** Runs a short task after a pause. */
     public static Future<?> after(Duration pause, Runnable task) {

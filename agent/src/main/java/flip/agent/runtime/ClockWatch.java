@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.agent.os.Threads;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -14,7 +15,7 @@ final class ClockWatch implements AutoCloseable {
 
     private final AgentClock clock;
     private final Runnable jumped;
-    private final Thread thread = new Thread(this::watch, "flip-clock");
+    private final Thread thread = Threads.create("flip-clock", this::watch);
 
     /** Time of day at which the lease ends. */
     private volatile long leaseEndMillis;
@@ -34,7 +35,6 @@ final class ClockWatch implements AutoCloseable {
         this.clock = clock;
         this.jumped = jumped;
         leadNanos = clock.wallLeadNanos();
-        thread.setDaemon(true);
         thread.start();
     }
 

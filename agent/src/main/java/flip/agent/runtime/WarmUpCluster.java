@@ -6,6 +6,7 @@ import flip.agent.net.KeyRing;
 import flip.agent.net.OpenResult;
 import flip.agent.net.Opener;
 import flip.agent.net.Sealer;
+import flip.agent.os.Threads;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
@@ -99,8 +100,7 @@ public final class WarmUpCluster {
 
     /** Begins to play, on a thread of its own, with a tenth of a processor. */
     public static void begin() {
-        Thread thread = new Thread(() -> play(MOVES, LONGEST, RESTS), "flip-warm-up");
-        thread.setDaemon(true);
+        Thread thread = Threads.create("flip-warm-up", () -> play(MOVES, LONGEST, RESTS));
         thread.setUncaughtExceptionHandler(
                 (where, cause) ->
                         log.warn("the warm-up failed, so the first takeover takes longer", cause));

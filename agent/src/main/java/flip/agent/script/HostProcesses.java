@@ -3,6 +3,7 @@ package flip.agent.script;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -116,7 +117,7 @@ public final class HostProcesses {
         private final Optional<Object> own;
 
         /** Reads the processes of other users. It may wait for ever. */
-        private Thread reader = new Thread();
+        private Thread reader = Threads.create("flip-processes", () -> {});
 
         Search(Path all, Optional<Object> own) {
             this.all = all;
@@ -156,8 +157,7 @@ public final class HostProcesses {
                             bytes += environment.length();
                         }
                     };
-            reader = new Thread(reading, "flip-processes");
-            reader.setDaemon(true);
+            reader = Threads.create("flip-processes", reading);
             try {
                 reader.start();
             } catch (OutOfMemoryError noThread) {

@@ -1,6 +1,6 @@
 package flip.agent.script;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import flip.agent.os.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -20,7 +20,7 @@ public final class ProcessThreads {
     private final ScheduledThreadPoolExecutor timer;
 
     public ProcessThreads(String name) {
-        this(named(name));
+        this(Threads.factory(name));
     }
 
     /**
@@ -30,7 +30,7 @@ public final class ProcessThreads {
      */
     ProcessThreads(ThreadFactory makes) {
         pool = Executors.newCachedThreadPool(makes);
-        timer = new ScheduledThreadPoolExecutor(1, named("flip-timer"));
+        timer = new ScheduledThreadPoolExecutor(1, Threads.factory("flip-timer"));
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         timer.prestartAllCoreThreads(); // Later there may be no thread to be had.
@@ -85,9 +85,5 @@ public final class ProcessThreads {
     public void end() {
         pool.shutdown();
         timer.shutdown();
-    }
-
-    private static ThreadFactory named(String name) {
-        return new ThreadFactoryBuilder().setNameFormat(name + "-%d").setDaemon(true).build();
     }
 }

@@ -7,6 +7,7 @@ import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.net.FreePort;
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -71,9 +72,7 @@ final class DatagramRelay implements DemoNetwork {
                     ExitCode.FAILED,
                     "cannot listen on the loopback addresses 127.0.1.*: " + e.getMessage());
         }
-        Thread thread = new Thread(this::pass, "flip-demo-relay");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.create("flip-demo-relay", this::pass).start();
     }
 
     /** Address under which the other servers know a server. */

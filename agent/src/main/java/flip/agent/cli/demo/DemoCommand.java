@@ -5,6 +5,7 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
 import flip.agent.os.SystemPrograms;
 import flip.agent.os.TemporaryFolder;
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -66,7 +67,8 @@ public final class DemoCommand implements Callable<Integer> {
                 Leash.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
         DemoCluster cluster = new DemoCluster(launcher, folder, network());
         // However the demo ends, also by a signal.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(cluster, cleaner)));
+        Runtime.getRuntime()
+                .addShutdownHook(Threads.create("flip-demo-end", () -> end(cluster, cleaner)));
         PrintWriter out = spec.commandLine().getOut();
         TextColors textColors = TextColors.ofOutput();
         if (tour) {
