@@ -1,5 +1,6 @@
 package flip.agent;
 
+import flip.agent.os.ProcessLauncher;
 import flip.agent.os.Threads;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -41,9 +42,7 @@ final class HeapWatch {
         List<String> command = new ArrayList<>(AFTERWARDS);
         command.addAll(release);
         this.release =
-                new ProcessBuilder(command)
-                        .redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                        .redirectErrorStream(true);
+                ProcessLauncher.helper(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
         this.release.environment().remove("FLIP_JAVA_OPTIONS"); // They may be why the heap is full.
         this.leave = leave;
     }

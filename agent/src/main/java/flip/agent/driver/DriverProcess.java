@@ -1,8 +1,8 @@
 package flip.agent.driver;
 
+import flip.agent.os.ProcessLauncher;
 import flip.agent.os.Threads;
 import flip.agent.script.HostProcesses;
-import flip.agent.script.ScriptExecutor;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,8 +85,7 @@ public final class DriverProcess {
                 .ifPresent(command::add);
         command.add(file.toString());
         lock.ifPresent(each -> command.add(each.toString()));
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
-        ScriptExecutor.plain(builder.environment());
+        ProcessBuilder builder = ProcessLauncher.userProgram(command).directory(folder.toFile());
         return new DriverProcess(builder.start(), lock);
     }
 

@@ -3,6 +3,7 @@ package flip.agent.health;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
+import flip.agent.os.ProcessLauncher;
 import flip.agent.os.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -89,10 +90,7 @@ final class HttpsChecks {
 
     private synchronized Worker started() throws IOException {
         if (present().isEmpty()) {
-            worker =
-                    Optional.of(
-                            new Worker(
-                                    new ProcessBuilder(command).redirectErrorStream(true).start()));
+            worker = Optional.of(new Worker(ProcessLauncher.helper(command).start()));
             Threads.POOL.execute(worker.orElseThrow()::read);
         }
         return worker.orElseThrow();

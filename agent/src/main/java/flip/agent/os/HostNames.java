@@ -97,8 +97,8 @@ public final class HostNames {
     /** Reads lines such as {@code 10.0.0.1 STREAM name}. */
     private static List<InetAddress> byProgram(String host) throws UnknownHostException {
         // A time limit of its own also ends the program after the agent was killed.
-        SystemPrograms.Ended ended =
-                SystemPrograms.run(List.of("timeout", "8", "getent", "ahosts", host));
+        ProcessLauncher.Result ended =
+                ProcessLauncher.run(List.of("timeout", "8", "getent", "ahosts", host));
         List<InetAddress> found =
                 ended.output()
                         .lines()

@@ -45,7 +45,7 @@ public final class Interfaces {
             return Optional.of(name);
         }
         // All of them: a question for an unknown name loads a kernel module of that name.
-        SystemPrograms.Ended shown = SystemPrograms.run(List.of("ip", "-o", "link", "show"));
+        ProcessLauncher.Result shown = ProcessLauncher.run(List.of("ip", "-o", "link", "show"));
         Optional<String> main = main(name, shown.output());
         return main.isPresent() || shown.isOk() ? main : Optional.of(name);
     }

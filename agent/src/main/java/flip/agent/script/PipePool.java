@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.os.ProcessLauncher;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class PipePool {
     private static final String PREFIX = "flip-scripts-";
     private static final int BATCH = 128;
-    private static final long MKFIFO_SECONDS = 10;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
     private static final Duration UNUSED = Duration.ofDays(1);
     private static final Set<PosixFilePermission> PRIVATE =
             PosixFilePermissions.fromString("rwx------");
@@ -113,23 +113,12 @@ final class PipePool {
         for (int i = 0; i < BATCH; i++) {
             Path name = place.resolve(Long.toString(made++));
             names.add(name);
-            command.add(name.toString());
+            command.add(name.toAbsolutePath().toString());
         }
-        Process mkfifo =
-                new ProcessBuilder(command)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        try {
-            if (!mkfifo.waitFor(MKFIFO_SECONDS, TimeUnit.SECONDS) || mkfifo.exitValue() != 0) {
-                throw new IOException("mkfifo failed in " + place);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while mkfifo ran", e);
-        } finally {
-            mkfifo.destroyForcibly();
-            pauseEndNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(MKFIFO_SECONDS);
+        ProcessLauncher.Result result = ProcessLauncher.run(command);
+        if (!result.isOk()) {
+            pauseEndNanos = System.nanoTime() + RETRY_DELAY.toNanos();
+            throw new IOException("mkfifo failed in " + place + ": " + result.complaint());
         }
         stock.addAll(names);
         pauseEndNanos = now;

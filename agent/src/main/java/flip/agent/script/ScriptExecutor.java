@@ -1,10 +1,12 @@
 package flip.agent.script;
 
+import flip.agent.os.ProcessLauncher;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.commons.exec.CommandLine;
 import org.apache.commons.exec.DefaultExecutor;
@@ -14,10 +16,7 @@ import org.apache.commons.exec.ExecuteStreamHandler;
  * Executor of Commons Exec for one run: no input, output read by the calling thread, and every exit
  * code accepted. Its watchdog is not used, because it knows only the first process and only TERM.
  */
-public final class ScriptExecutor extends DefaultExecutor {
-    private static final String USUAL_PATH =
-            "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
+final class ScriptExecutor extends DefaultExecutor {
     private final Launcher launcher;
 
     /** Starts the process that was prepared, or refuses to. */
@@ -42,18 +41,11 @@ public final class ScriptExecutor extends DefaultExecutor {
     protected Process launch(CommandLine command, Map<String, String> environment, Path folder)
             throws IOException {
         ProcessBuilder builder =
-                new ProcessBuilder(command.toStrings())
+                ProcessLauncher.userProgram(List.of(command.toStrings()))
                         .redirectInput(new File("/dev/null"))
                         .redirectErrorStream(true);
-        plain(builder.environment());
         builder.environment().putAll(environment);
         return launcher.start(builder);
-    }
-
-    /** Removes variables that the agent's own parent set, which a script would take for its own. */
-    public static void plain(Map<String, String> environment) {
-        environment.keySet().removeIf(name -> name.startsWith("FLIP_"));
-        environment.putIfAbsent("PATH", USUAL_PATH);
     }
 
     /** Reads the output on this thread, instead of the threads that Commons Exec would start. */

@@ -1,6 +1,6 @@
 package flip.agent.cli.common;
 
-import flip.agent.os.SystemPrograms;
+import flip.agent.os.ProcessLauncher;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +28,7 @@ public final class Terminal {
         }
         // The size of a window may change at any time.
         String of = "/proc/" + ProcessHandle.current().pid() + "/fd/1";
-        SystemPrograms.Ended asked = SystemPrograms.run(List.of("sh", "-c", "stty size <" + of));
+        ProcessLauncher.Result asked = ProcessLauncher.run(List.of("sh", "-c", "stty size <" + of));
         Matcher size = SIZE.matcher(asked.output());
         int columns = asked.isOk() && size.matches() ? Integer.parseInt(size.group(1)) : 0;
         return columns == 0 ? UNBOUNDED : Math.max(FEWEST, columns);

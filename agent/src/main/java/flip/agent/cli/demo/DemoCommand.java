@@ -3,7 +3,7 @@ package flip.agent.cli.demo;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
-import flip.agent.os.SystemPrograms;
+import flip.agent.os.ProcessLauncher;
 import flip.agent.os.TemporaryFolder;
 import flip.agent.os.Threads;
 import java.io.IOException;
@@ -97,7 +97,7 @@ public final class DemoCommand implements Callable<Integer> {
         Leash.end(cleaner);
     }
 
-    private static SystemPrograms.Ended stty(String arguments) {
-        return SystemPrograms.run(List.of("sh", "-c", "stty " + arguments + " </dev/tty"));
+    private static ProcessLauncher.Result stty(String arguments) {
+        return ProcessLauncher.run(List.of("sh", "-c", "stty " + arguments + " </dev/tty"));
     }
 }

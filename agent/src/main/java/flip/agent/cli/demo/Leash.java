@@ -2,6 +2,7 @@ package flip.agent.cli.demo;
 
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.os.ProcessLauncher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -15,7 +16,7 @@ final class Leash {
 
     static Process start(List<String> command) throws CommandFailed {
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process = ProcessLauncher.helper(command).start();
             String said = process.inputReader().readLine();
             if (!"ready".equals(said)) {
                 process.destroyForcibly();

@@ -3,7 +3,7 @@ package flip.agent.cli.demo;
 import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CommandFailed;
-import flip.agent.os.SystemPrograms;
+import flip.agent.os.ProcessLauncher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +98,7 @@ final class VirtualSwitch implements DemoNetwork {
         List<String> command = new ArrayList<>();
         command.addAll(List.of("nsenter", "-t", "" + in.pid(), "-n", "ip"));
         command.addAll(List.of(arguments));
-        return SystemPrograms.run(command).output();
+        return ProcessLauncher.run(command).output();
     }
 
     private static String port(int server) {

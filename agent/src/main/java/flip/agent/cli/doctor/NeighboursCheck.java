@@ -2,7 +2,7 @@ package flip.agent.cli.doctor;
 
 import com.google.common.base.Splitter;
 import flip.agent.config.WatchedAddresses;
-import flip.agent.os.SystemPrograms;
+import flip.agent.os.ProcessLauncher;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -71,8 +71,8 @@ final class NeighboursCheck {
 
     /** Words of the kernel's entry for an address; none if there is no entry. */
     private static List<String> neighbour(InetAddress address) {
-        SystemPrograms.Ended ended =
-                SystemPrograms.run(List.of("ip", "neigh", "show", "to", address.getHostAddress()));
+        ProcessLauncher.Result ended =
+                ProcessLauncher.run(List.of("ip", "neigh", "show", "to", address.getHostAddress()));
         return ended.isOk() ? SPACES.splitToList(ended.output().strip()) : List.of();
     }
 }

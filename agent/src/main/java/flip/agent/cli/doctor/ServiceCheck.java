@@ -1,7 +1,7 @@
 package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
-import flip.agent.os.SystemPrograms;
+import flip.agent.os.ProcessLauncher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,14 +37,14 @@ final class ServiceCheck {
                     Finding.warn("service", "the agent runs under no service manager", REMEDY));
         }
         String properties = "LoadState,ExecStopPost," + SandboxCheck.PROPERTIES;
-        SystemPrograms.Ended shown =
-                SystemPrograms.run(List.of("systemctl", "show", "-p", properties, unit));
+        ProcessLauncher.Result shown =
+                ProcessLauncher.run(List.of("systemctl", "show", "-p", properties, unit));
         List<Finding> findings = new ArrayList<>(List.of(release(unit, shown)));
         findings.addAll(sandbox.findings(unit, shown.output()));
         return findings;
     }
 
-    private static Finding release(String unit, SystemPrograms.Ended shown) {
+    private static Finding release(String unit, ProcessLauncher.Result shown) {
         if (!shown.isOk()) {
             return Finding.warn("service", "systemd does not answer: " + shown.complaint(), REMEDY);
         }

@@ -7,7 +7,7 @@ import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
 import flip.agent.config.ToolReader;
 import flip.agent.config.WatchedAddresses;
-import flip.agent.os.SystemPrograms;
+import flip.agent.os.ProcessLauncher;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptFolders;
 import flip.agent.script.ScriptFolders.Found;
@@ -121,7 +121,7 @@ final class SystemsCheck {
     }
 
     private static Finding kernel() {
-        SystemPrograms.Ended ended = SystemPrograms.run(TRIAL);
+        ProcessLauncher.Result ended = ProcessLauncher.run(TRIAL);
         return ended.isOk()
                 ? Finding.ok("kernel lease", "the kernel accepts its rules")
                 : Finding.fail(

@@ -1,0 +1,178 @@
+package flip.agent.os;
+
+import com.google.common.base.Throwables;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import org.apache.commons.exec.CommandLine;
+import org.apache.commons.exec.DefaultExecutor;
+import org.apache.commons.exec.ProcessDestroyer;
+import org.apache.commons.exec.PumpStreamHandler;
+
+/**
+ * The one place where flip sets up processes, and decides what they inherit. There are three kinds:
+ * {@linkplain #userProgram programs of the user}, {@linkplain #helper helpers of flip}, and
+ * {@linkplain #run short commands}.
+ */
+public final class ProcessLauncher {
+    private static final String DEFAULT_PATH =
+            "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    /** Short commands take milliseconds, so one that takes longer hangs. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    static final int MAX_OUTPUT_BYTES = 256 * 1024;
+
+    // Exit codes as a shell and timeout(1) have them.
+    static final int TIMED_OUT = 124;
+    static final int NOT_STARTED = 127;
+    static final int INTERRUPTED = 130;
+
+    private ProcessLauncher() {}
+
+    /**
+     * Result of a short command.
+     *
+     * @param code its exit code; 124 after the timeout, 127 if it could not start, 130 after an
+     *     interrupt
+     * @param output the first 256 KiB of its standard output and error, or why it did not run to
+     *     its end
+     */
+    public record Result(int code, String output) {
+        public boolean isOk() {
+            return code == 0;
+        }
+
+        /** The first line that the program printed, or its exit code. */
+        public String complaint() {
+            return output.lines()
+                    .filter(line -> !line.isBlank())
+                    .findFirst()
+                    .orElse("exit code " + code);
+        }
+    }
+
+    /**
+     * Prepares a script or a driver. It inherits no {@code FLIP_} variable, because it would take
+     * that for its own.
+     */
+    public static ProcessBuilder userProgram(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+        builder.environment().keySet().removeIf(name -> name.startsWith("FLIP_"));
+        builder.environment().putIfAbsent("PATH", DEFAULT_PATH);
+        return builder;
+    }
+
+    /**
+     * Prepares a process that is part of flip. It inherits all variables, and its standard error
+     * joins its output.
+     */
+    public static ProcessBuilder helper(List<String> command) {
+        return new ProcessBuilder(command).redirectErrorStream(true);
+    }
+
+    /**
+     * Runs a short command to its end, in the root folder. It is killed after 10 s, or when the
+     * calling thread is interrupted.
+     */
+    public static Result run(List<String> command) {
+        return run(command, TIMEOUT);
+    }
+
+    static Result run(List<String> command, Duration timeout) {
+        ProcessKiller killer = new ProcessKiller();
+        try {
+            // Not ExecuteWatchdog: it sends only TERM, and the caller would wait for a process
+            // that ignores it, or for a child that holds the output.
+            return Threads.within(timeout, () -> execute(command, killer));
+        } catch (TimeoutException e) {
+            return new Result(
+                    TIMED_OUT,
+                    command.get(0) + " did not end within " + timeout.toSeconds() + " s");
+        } catch (ExecutionException | OutOfMemoryError e) { // Also when the host is out of threads.
+            return new Result(
+                    NOT_STARTED,
+                    "cannot run "
+                            + command.get(0)
+                            + ": "
+                            + Throwables.getRootCause(e).getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new Result(INTERRUPTED, "interrupted");
+        } finally {
+            killer.kill();
+        }
+    }
+
+    private static Result execute(List<String> command, ProcessKiller killer) throws IOException {
+        CommandLine line = new CommandLine(command.get(0));
+        command.stream().skip(1).forEach(argument -> line.addArgument(argument, false));
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        // The path of an unprivileged user may lack these folders.
+        environment.put(
+                "PATH", environment.getOrDefault("PATH", DEFAULT_PATH) + ":/usr/sbin:/sbin");
+        BoundedOutput output = new BoundedOutput();
+        DefaultExecutor executor =
+                DefaultExecutor.builder()
+                        .setExecuteStreamHandler(new PumpStreamHandler(output))
+                        .setWorkingDirectory(Path.of("/"))
+                        .get();
+        executor.setExitValues(null);
+        executor.setProcessDestroyer(killer);
+        return new Result(executor.execute(line, environment), output.text());
+    }
+
+    /** Kills one process, even if it starts only after the request. */
+    private static final class ProcessKiller implements ProcessDestroyer {
+        private final CompletableFuture<Process> started = new CompletableFuture<>();
+
+        void kill() {
+            Future<?> unused = started.thenAccept(process -> process.toHandle().destroyForcibly());
+        }
+
+        @Override
+        public boolean add(Process process) {
+            return started.complete(process);
+        }
+
+        @Override
+        public boolean remove(Process process) {
+            return true;
+        }
+
+        @Override
+        public int size() {
+            return started.isDone() ? 1 : 0;
+        }
+    }
+
+    /** Keeps the beginning of an output, and drops the rest. */
+    private static final class BoundedOutput extends OutputStream {
+        private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+            kept.write(bytes, offset, Math.min(length, MAX_OUTPUT_BYTES - kept.size()));
+        }
+
+        String text() {
+            return kept.toString(StandardCharsets.UTF_8);
+        }
+    }
+}
