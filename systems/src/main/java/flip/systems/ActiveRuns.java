@@ -1,6 +1,5 @@
 package flip.systems;
 
-import com.google.common.base.Joiner;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.LinkedHashMultiset;
@@ -88,20 +87,20 @@ final class ActiveRuns {
     private ImmutableSortedMap<String, String> environment(
             Verb verb, ConfiguredDatum configuredDatum, Duration leaseLeft) {
         DatumName name = configuredDatum.name();
-        Map<String, String> variables = new TreeMap<>(configuredDatum.datum().environment());
-        variables.put("FLIP_SYSTEM", name.system());
-        variables.put("FLIP_DATUM", name.datum());
-        variables.put("FLIP_SERVER", self.value());
-        variables.put("FLIP_EVENT", verb.word());
-        variables.put("FLIP_EPOCH", Long.toString(desiredState.view().epoch()));
-        variables.put("FLIP_OWNER", Joiner.on(' ').join(desiredState.plan().owners(name)));
-        variables.put(
-                "FLIP_PREVIOUS_OWNER",
-                Joiner.on(' ').join(desiredState.history().previousOwners(name)));
+        Map<String, String> variables =
+                new TreeMap<>(
+                        ScriptEnvironment.of(
+                                verb.word(),
+                                self,
+                                name.system(),
+                                configuredDatum.datum(),
+                                desiredState.view().epoch(),
+                                desiredState.plan().owners(name),
+                                desiredState.history().previousOwners(name)));
         if (verb == Verb.ALIVE
                 && configuredDatum.spec().policy() == SystemSpec.NoQuorumPolicy.STOP) {
             // Value at this moment. The agent updates it when it starts the script.
-            variables.put("FLIP_LEASE_MS", Long.toString(leaseLeft.toMillis()));
+            variables.put(ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
         }
         return ImmutableSortedMap.copyOf(variables);
     }

@@ -10,6 +10,7 @@ import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.SystemSpec;
@@ -22,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -133,15 +133,16 @@ final class ReleaseRuns implements AutoCloseable {
     private ScriptRun run(ConfiguredDatum configuredDatum) {
         SystemSpec system = configuredDatum.spec();
         Datum datum = configuredDatum.datum();
-        Map<String, String> environment = new TreeMap<>(datum.environment());
-        environment.put("FLIP_SYSTEM", system.name());
-        environment.put("FLIP_DATUM", datum.id());
-        environment.put("FLIP_SERVER", left.releaseTarget().self().value());
-        environment.put("FLIP_EVENT", "down");
-        environment.put("FLIP_EPOCH", Long.toString(left.epoch()));
-        // As in a start sweep, the present owner is not known.
-        environment.put("FLIP_OWNER", "");
-        environment.put("FLIP_PREVIOUS_OWNER", "");
+        // As in a start sweep, the owners are not known.
+        Map<String, String> environment =
+                ScriptEnvironment.of(
+                        Verb.DOWN.word(),
+                        left.releaseTarget().self(),
+                        system.name(),
+                        datum,
+                        left.epoch(),
+                        List.of(),
+                        List.of());
         return new ScriptRun(
                 runs.incrementAndGet(),
                 system.tool().name(Verb.DOWN),

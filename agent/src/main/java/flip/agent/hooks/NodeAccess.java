@@ -1,6 +1,5 @@
 package flip.agent.hooks;
 
-import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
@@ -8,6 +7,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Program;
@@ -70,17 +70,14 @@ public record NodeAccess(
             Duration limit) {
         Plan plan = plan();
         Map<String, String> variables =
-                Map.of(
-                        "FLIP_EVENT",
+                ScriptEnvironment.of(
                         event,
-                        "FLIP_SYSTEM",
+                        self,
                         system,
-                        "FLIP_EPOCH",
-                        Long.toString(plan.epoch()),
-                        "FLIP_OWNER",
-                        Joiner.on(' ').join(plan.owners(new DatumName(system, datum.id()))),
-                        "FLIP_PREVIOUS_OWNER",
-                        Joiner.on(' ').join(previous));
+                        datum,
+                        plan.epoch(),
+                        plan.owners(new DatumName(system, datum.id())),
+                        previous);
         if (ProgramRunner.isCheck(event)) {
             return programs.run(program, datum, variables, limit, line -> {});
         }

@@ -11,6 +11,7 @@ import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.ServerId;
 import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Program;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,20 +113,15 @@ public final class ProgramRunner implements AutoCloseable {
      * Runs a program, until the result is cancelled. Without arguments of its own, it gets those of
      * a script.
      *
-     * @param variables more than those of the datum and the server
+     * @param environment its {@link ScriptEnvironment}
      * @param sink takes each line that the program prints
      */
     public CompletableFuture<RunOutcome> run(
             Program program,
             Datum datum,
-            Map<String, String> variables,
+            Map<String, String> environment,
             Duration limit,
             Consumer<String> sink) {
-
-        Map<String, String> environment = new TreeMap<>(datum.environment());
-        environment.putAll(variables);
-        environment.put("FLIP_DATUM", datum.id());
-        environment.put("FLIP_SERVER", self.value());
         List<String> arguments =
                 program.arguments().isEmpty()
                         ? List.of(datum.id(), datum.configJson())
@@ -165,7 +160,7 @@ public final class ProgramRunner implements AutoCloseable {
                 result.handle(
                         (outcome, fault) ->
                                 result.isCancelled() && runner().cancel(run.id(), Duration.ZERO));
-        if (isCheck(run.environment().getOrDefault("FLIP_EVENT", ""))) {
+        if (isCheck(run.environment().getOrDefault(ScriptEnvironment.EVENT, ""))) {
             unused = started.thenRunAsync(() -> checkEnded(run.id()), Threads.POOL);
         }
         return started;

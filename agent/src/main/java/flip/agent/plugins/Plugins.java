@@ -8,6 +8,7 @@ import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.plugin.Plugin;
 import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.net.URL;
@@ -207,7 +208,7 @@ public final class Plugins {
     private RunOutcome outcome(ScriptRun run) {
         String name = run.script().substring(Tool.PLUGIN.length());
         String datum = run.arguments().get(0);
-        String what = name + " " + run.environment().get("FLIP_SYSTEM") + " " + datum;
+        String what = name + " " + run.environment().get(ScriptEnvironment.SYSTEM) + " " + datum;
         if (!(byName.get(name) instanceof Plugin.Driver driver)) {
             return new RunOutcome.NotStarted(
                     "no plugin has the driver " + name + ": put its jar into plugins_dir");

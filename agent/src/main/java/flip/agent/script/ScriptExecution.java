@@ -2,6 +2,7 @@ package flip.agent.script;
 
 import flip.agent.script.ScriptFolders.Found;
 import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,9 +40,6 @@ final class ScriptExecution implements Runnable {
         TIME_LIMIT,
         CANCELLED
     }
-
-    /** Environment variable with the rest of the lease, counted from the start of the process. */
-    private static final String LEASE_MILLIS = "FLIP_LEASE_MS";
 
     /** Time for a run that was ended before its start to notice that. */
     private static final Duration START_MARGIN = Duration.ofSeconds(1);
@@ -237,7 +235,8 @@ final class ScriptExecution implements Runnable {
         if (isOver() || left.isNegative() || left.isZero()) {
             throw new Refused();
         }
-        environment.computeIfPresent(LEASE_MILLIS, (name, asked) -> Long.toString(left.toMillis()));
+        environment.computeIfPresent(
+                ScriptEnvironment.LEASE_MILLIS, (name, asked) -> Long.toString(left.toMillis()));
         stage = Stage.STARTED;
     }
 
