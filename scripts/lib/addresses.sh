@@ -60,7 +60,7 @@ read_datum() {
 		family=6
 		single=128
 		case $address in
-		::*:*.*.*.*) ! is_ipv4 "${address##*:}" || fail "\"$1\" is an IPv4 address written as IPv6: write ${address##*:} in the system's \"data\"" ;;
+		*.*) ! is_ipv4 "${address##*:}" || read_dotted_tail "$1" ;;
 		esac
 		is_ipv6 "$address"
 		;;
@@ -75,6 +75,19 @@ read_datum() {
 	*[!0-9]* | ????* | 0*) false ;;
 	*) [ "$prefix" -le $single ] ;;
 	esac || fail "\"$prefix\" is not a prefix of the address $address: it must be 1 to $single, in \"data\" or as \"prefix\" in the config"
+}
+
+# Rewrites $address, an IPv6 address that ends like an IPv4 address (RFC 4291, section 2.2), with hexadecimal groups only.
+# $1 is the datum. Forks once.
+read_dotted_tail() {
+	case ${address%:*} in
+	::[Ff][Ff][Ff][Ff]) fail "\"$1\" is an IPv4 address written as IPv6: write ${address##*:} in the system's \"data\"" ;;
+	esac
+	IFS=.
+	# shellcheck disable=SC2086 # Split on purpose.
+	set -- ${address##*:}
+	unset IFS
+	address=${address%:*}:$(printf '%x:%x' $(($1 * 256 + $2)) $(($3 * 256 + $4)))
 }
 
 is_ipv4() {

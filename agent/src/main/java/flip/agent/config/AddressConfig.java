@@ -3,10 +3,10 @@ package flip.agent.config;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.net.InetAddresses;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
+import flip.agent.os.IpAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -125,7 +125,7 @@ public final class AddressConfig {
         for (Json item : announce.items("to", remedy)) {
             String text = item.scalar().orElse("");
             if (!text.equals("arp-cache")
-                    && !InetAddresses.isInetAddress(
+                    && !IpAddress.isLiteral(
                             text.replaceFirst("^([\\d.]+)/(2[2-9]|3[0-2])$", "$1"))) {
                 announce.problems()
                         .error(

@@ -15,11 +15,11 @@ import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.os.HostSyntax;
+import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,11 +90,11 @@ final class AddressSystems {
                     .as(Json.Members.class)
                     .flatMap(keys -> keys.find("ip"))
                     .flatMap(Json::scalar)
-                    .filter(InetAddresses::isInetAddress)
+                    .flatMap(IpAddress::parse)
                     .ifPresent(
                             ip ->
                                     uses.put(
-                                            HostSyntax.address(ip),
+                                            ip.inetAddress(),
                                             new Use(
                                                     "the ip of server " + server.key(),
                                                     server.position(),
@@ -212,8 +212,9 @@ final class AddressSystems {
         }
         List<String> parts = Splitter.on('/').limit(2).splitToList(datum.value());
         String written = parts.get(0);
+        Optional<IpAddress> parsed = IpAddress.parseVirtual(written);
         Optional<String> fault =
-                isAddress(written)
+                parsed.isPresent()
                         ? HostSyntax.fault(written)
                         : Optional.of("is not an IPv4 or IPv6 address");
         if (fault.isPresent()) {
@@ -224,7 +225,7 @@ final class AddressSystems {
                             + " else.");
             return;
         }
-        InetAddress address = HostSyntax.address(written);
+        InetAddress address = parsed.orElseThrow().inetAddress();
         checkPrefix(
                 datum,
                 address,
@@ -246,13 +247,6 @@ final class AddressSystems {
                 datum,
                 address,
                 new Use(by, datum.position(), links(address, values(configs, "interface"))));
-    }
-
-    /** Tells whether the shipped tools read a text as an address. */
-    private static boolean isAddress(String text) {
-        return InetAddresses.isInetAddress(text)
-                && text.indexOf('%') < 0
-                && (text.indexOf(':') < 0 || HostSyntax.address(text) instanceof Inet6Address);
     }
 
     private void checkPrefix(Json.Text datum, InetAddress address, Set<String> prefixes) {

@@ -1,9 +1,9 @@
 package flip.agent.config;
 
-import com.google.common.net.InetAddresses;
-import flip.agent.os.HostSyntax;
+import flip.agent.os.IpAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.Optional;
 
 /** Tells addresses of this host from those of others. */
 public final class HostAddress {
@@ -14,11 +14,12 @@ public final class HostAddress {
      * one.
      */
     public static boolean isOfThisHost(String address) {
-        if (!InetAddresses.isInetAddress(address)) {
+        Optional<IpAddress> literal = IpAddress.parse(address);
+        if (literal.isEmpty()) {
             return false;
         }
         try {
-            return NetworkInterface.getByInetAddress(HostSyntax.address(address)) != null;
+            return NetworkInterface.getByInetAddress(literal.get().inetAddress()) != null;
         } catch (SocketException e) {
             return false; // Without a list of interfaces, an operator has to name the server.
         }

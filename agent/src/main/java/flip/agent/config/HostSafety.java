@@ -1,13 +1,12 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.net.InetAddresses;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.os.FileAccess;
-import flip.agent.os.HostSyntax;
+import flip.agent.os.IpAddress;
 import flip.membership.protocol.Server;
 import flip.systems.catalog.Program;
 import java.nio.file.Path;
@@ -117,8 +116,7 @@ final class HostSafety {
     }
 
     private static boolean isLoopback(String host) {
-        return InetAddresses.isInetAddress(host)
-                ? HostSyntax.address(host).isLoopbackAddress()
-                : host.equals("localhost");
+        return IpAddress.parse(host).filter(IpAddress::isLoopback).isPresent()
+                || host.equals("localhost");
     }
 }

@@ -3,11 +3,11 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.net.InetAddresses;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.FileAccess;
 import flip.agent.os.HostSyntax;
+import flip.agent.os.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -73,7 +73,7 @@ final class LocalSettingsReader {
                 bind.filter(host -> !host.equals("0.0.0.0") && !host.equals("::"))
                         .flatMap(
                                 host ->
-                                        InetAddresses.isInetAddress(host)
+                                        IpAddress.isLiteral(host)
                                                 ? HostSyntax.fault(host)
                                                 : Optional.of("is not an address"));
         if (fault.isPresent()) {

@@ -1,8 +1,7 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.net.InetAddresses;
-import flip.agent.os.HostSyntax;
+import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DataGroup;
@@ -37,7 +36,7 @@ public final class WatchedAddresses {
         return kind != SystemSpec.Kind.REPLICATE
                 && place != null
                 && !isLoopback(place)
-                && InetAddresses.isInetAddress(address(datum));
+                && IpAddress.ofDatum(datum).isPresent();
     }
 
     /**
@@ -66,7 +65,7 @@ public final class WatchedAddresses {
             for (Datum datum : data(spec)) {
                 if (isByTool(spec) && is(spec, datum)) {
                     String place = String.valueOf(datum.environment().get(INTERFACE));
-                    InetAddress address = HostSyntax.address(address(datum.id()));
+                    InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());
                     boolean routed = datum.environment().containsKey(ROUTES);
                     all.add(new Watched(name, place, address, ours, routed));
@@ -98,16 +97,15 @@ public final class WatchedAddresses {
         return LOOPBACKS.contains(place);
     }
 
-    private static String address(String datum) {
-        int prefix = datum.indexOf('/');
-        return prefix < 0 ? datum : datum.substring(0, prefix);
+    private static InetAddress address(Datum datum) {
+        return IpAddress.ofDatum(datum.id()).orElseThrow().inetAddress();
     }
 
     /** Such addresses among the data of a system. */
     public static ImmutableSet<InetAddress> of(SystemSpec spec) {
         return data(spec).stream()
                 .filter(datum -> is(spec, datum))
-                .map(datum -> HostSyntax.address(address(datum.id())))
+                .map(WatchedAddresses::address)
                 .collect(ImmutableSet.toImmutableSet());
     }
 

@@ -2,6 +2,7 @@ package flip.agent.net;
 
 import com.google.common.net.InetAddresses;
 import flip.agent.os.HostNames;
+import flip.agent.os.IpAddress;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -18,7 +19,7 @@ public final class ListenAddress {
      */
     public static InetAddress of(String host) throws UnknownHostException {
         List<InetAddress> found = HostNames.SYSTEM.lookUp(host);
-        if (InetAddresses.isInetAddress(host) || host.equals("localhost")) {
+        if (IpAddress.isLiteral(host) || host.equals("localhost")) {
             return found.get(0);
         }
         boolean ipv4 = found.stream().anyMatch(Inet4Address.class::isInstance);

@@ -2,9 +2,8 @@ package flip.agent.net;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
-import com.google.common.net.InetAddresses;
 import flip.agent.os.HostNames;
-import flip.agent.os.HostSyntax;
+import flip.agent.os.IpAddress;
 import flip.agent.os.Threads;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
@@ -143,7 +142,8 @@ public final class ServerAddresses implements AutoCloseable {
         found.keySet().retainAll(from.servers().stream().map(Server::host).toList());
         for (Server server : from.servers()) {
             if (isAddress(server)) {
-                found.put(server.host(), InetAddresses.forString(server.host()));
+                found.put(
+                        server.host(), IpAddress.parse(server.host()).orElseThrow().inetAddress());
             }
         }
         if (listensOnAll || !from.servers().stream().allMatch(ServerAddresses::isAddress)) {
@@ -157,7 +157,7 @@ public final class ServerAddresses implements AutoCloseable {
         Optional<Server> listed = roster.find(sender);
         if (listed.isPresent()) {
             if (!from.getAddress().equals(found.get(listed.get().host()))
-                    && InetAddresses.isInetAddress(listed.get().host())
+                    && IpAddress.isLiteral(listed.get().host())
                     && !(message.body() instanceof Message.LastWill)) {
                 compare(listed.get(), from.getAddress());
             }
@@ -168,7 +168,7 @@ public final class ServerAddresses implements AutoCloseable {
 
     /** Warns, once for each address, when somebody else may speak as a server. */
     private void compare(Server server, InetAddress from) {
-        InetAddress own = HostSyntax.address(server.host());
+        InetAddress own = IpAddress.parse(server.host()).orElseThrow().inetAddress();
         if (!own.equals(from)
                 && elsewhere.get(server.id()).size() < MOST_WARNINGS
                 && elsewhere.put(server.id(), from)) {
@@ -270,7 +270,7 @@ public final class ServerAddresses implements AutoCloseable {
 
     private static boolean isAddress(Server server) {
         // An address with a zone is looked up like a name: its interface may come and go.
-        return InetAddresses.isInetAddress(server.host()) && !server.host().contains("%");
+        return IpAddress.parse(server.host()).filter(it -> it.zone().isEmpty()).isPresent();
     }
 
     private static ThreadPoolExecutor pool() {

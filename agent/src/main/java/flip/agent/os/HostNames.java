@@ -55,7 +55,7 @@ public final class HostNames {
      * @throws UnknownHostException when none is found, or the thread is interrupted
      */
     public List<InetAddress> lookUp(String host) throws UnknownHostException {
-        if (InetAddresses.isInetAddress(host) || InetAddresses.isUriInetAddress(host)) {
+        if (IpAddress.isLiteral(host) || InetAddresses.isUriInetAddress(host)) {
             return List.of(InetAddress.getByName(host));
         }
         try {

@@ -6,7 +6,6 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.net.InetAddresses;
 import flip.agent.cli.common.CommandFailed;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
@@ -15,6 +14,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.SharedSecrets;
 import flip.agent.config.json.Problem;
 import flip.agent.os.FileAccess;
+import flip.agent.os.IpAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -289,7 +289,7 @@ public final class InitCommand implements Callable<Integer> {
             throw refused(device + " is no network interface: `ip link` lists them, as in eth0");
         }
         for (String address : addresses) {
-            if (InetAddresses.forString(address.split("/", 2)[0]).isLoopbackAddress()) {
+            if (IpAddress.ofDatum(address).filter(IpAddress::isLoopback).isPresent()) {
                 throw refused(address + " cannot move between servers: name one of their network");
             }
         }

@@ -1,0 +1,71 @@
+package flip.agent.os;
+
+import com.google.common.net.InetAddresses;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An IPv4 or IPv6 address, read from text (RFC 4291, section 2.2). Two spellings of one address are
+ * equal.
+ *
+ * <p>Reading looks up neither names nor interfaces, because all servers must read a configuration
+ * alike.
+ *
+ * @param inetAddress the address without its zone
+ * @param zone the interface after {@code %}, as in {@code fe80::1%eth0} (RFC 4007); empty without
+ *     one
+ */
+public record IpAddress(InetAddress inetAddress, String zone) {
+    /** Only ASCII: Guava also reads the digits of other scripts, and {@code ip} does not. */
+    private static final Pattern LITERAL =
+            Pattern.compile("([\\p{XDigit}:.]+)(?:%(\\p{Graph}{1,15}))?");
+
+    /** Reads an address. The result is empty for any other text, such as a host name. */
+    public static Optional<IpAddress> parse(String text) {
+        Matcher literal = LITERAL.matcher(text);
+        if (!literal.matches() || !InetAddresses.isInetAddress(literal.group(1))) {
+            return Optional.empty();
+        }
+        String zone = Optional.ofNullable(literal.group(2)).orElse("");
+        InetAddress address = InetAddresses.forString(literal.group(1));
+        return zone.isEmpty() || address instanceof Inet6Address
+                ? Optional.of(new IpAddress(address, zone))
+                : Optional.empty();
+    }
+
+    /** Returns whether a text is an address. */
+    public static boolean isLiteral(String text) {
+        return parse(text).isPresent();
+    }
+
+    /**
+     * Reads the address of a datum such as {@code 10.0.0.50/24}. The prefix length is not checked.
+     */
+    public static Optional<IpAddress> ofDatum(String datum) {
+        return parse(datum.split("/", 2)[0]);
+    }
+
+    /**
+     * Reads an address that {@code ip_up} and {@code ip_driver} can hold. It has no zone, and is no
+     * IPv4 address written as IPv6.
+     */
+    public static Optional<IpAddress> parseVirtual(String text) {
+        return parse(text)
+                .filter(it -> it.zone.isEmpty())
+                .filter(it -> !text.contains(":") || it.inetAddress instanceof Inet6Address);
+    }
+
+    /** Returns whether the address never leaves its host. */
+    public boolean isLoopback() {
+        return inetAddress.isLoopbackAddress();
+    }
+
+    /** Returns the canonical spelling (RFC 5952). */
+    @Override
+    public String toString() {
+        return InetAddresses.toAddrString(inetAddress) + (zone.isEmpty() ? "" : "%" + zone);
+    }
+}
