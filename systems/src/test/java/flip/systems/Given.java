@@ -21,6 +21,7 @@ import flip.systems.catalog.Datum;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Tool;
+import flip.systems.placement.Draft;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -168,14 +169,17 @@ public final class Given {
                         Roster.of(servers),
                         TIMING,
                         "configuration " + version);
-        return new Catalog(
-                configuration,
-                Arrays.stream(specs)
-                        .collect(
-                                ImmutableSortedMap.toImmutableSortedMap(
-                                        String::compareTo,
-                                        SystemSpec::name,
-                                        spec -> inOrder(spec, configuration.roster()))));
+        Catalog file =
+                new Catalog(
+                        configuration,
+                        Arrays.stream(specs)
+                                .collect(
+                                        ImmutableSortedMap.toImmutableSortedMap(
+                                                String::compareTo,
+                                                SystemSpec::name,
+                                                spec -> inOrder(spec, configuration.roster()))));
+        // With homes, as every document in force has them.
+        return new Catalog(configuration, Draft.first(file).systems());
     }
 
     /** Sorts the servers of a system, as the reader of a configuration does. */

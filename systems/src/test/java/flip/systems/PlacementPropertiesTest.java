@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Properties of every placement, for random configurations and views. No group is missing or held
- * twice, none moves without need, and no server has two groups more than another.
+ * twice, and none moves without need. While at most one server is down, no server has two groups
+ * more than another.
  */
 class PlacementPropertiesTest {
     private static final int[] PRIORITIES = {1, 2, Server.LAST};
@@ -67,7 +68,7 @@ class PlacementPropertiesTest {
                     View allUp = carriers.view(catalog, (1 << servers) - 1);
                     for (int up = 0; up < 1 << servers; up++) {
                         View now = carriers.view(catalog, up);
-                        assertSharded(of(catalog, now, "shard"), carriers.up(up));
+                        assertSharded(of(catalog, now, "shard"), carriers.up(up), servers);
                         assertOnlyOrphansMoved(catalog, allUp, now, carriers.up(up));
                         assertThat(of(catalog, now, "replicate").values())
                                 .allMatch(carriers.up(up)::equals);
@@ -230,7 +231,7 @@ class PlacementPropertiesTest {
     }
 
     private static void assertSharded(
-            Map<String, ImmutableList<ServerId>> owners, List<ServerId> up) {
+            Map<String, ImmutableList<ServerId>> owners, List<ServerId> up, int servers) {
         Map<ServerId, Integer> counts = new TreeMap<>();
         up.forEach(each -> counts.put(each, 0));
         owners.values()
@@ -242,7 +243,9 @@ class PlacementPropertiesTest {
         assertThat(counts.keySet()).as("who has something").hasSameElementsAs(up);
         int most = counts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
         int fewest = counts.values().stream().mapToInt(Integer::intValue).min().orElse(0);
-        assertThat(most - fewest).as("%s", owners).isLessThanOrEqualTo(1);
+        if (up.size() >= servers - 1) {
+            assertThat(most - fewest).as("%s", owners).isLessThanOrEqualTo(1);
+        }
     }
 
     private static void assertOnlyOrphansMoved(

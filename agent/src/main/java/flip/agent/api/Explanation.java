@@ -10,7 +10,6 @@ import flip.systems.catalog.Catalog;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.placement.Draft;
 import flip.systems.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,12 +48,7 @@ public record Explanation(
         SystemSpec spec = system(catalog, system);
         DataGroup group = group(spec, datum);
         List<ServerId> owners = Objects.requireNonNull(Placement.of(spec, view).get(group.name()));
-        // A document of an earlier version has no homes. They are those of a new cluster.
-        DataGroup dealt =
-                group.dealt().isEmpty()
-                        ? group(system(Draft.first(catalog), system), datum)
-                        : group;
-        return new Writer(catalog, view, spec, group, Placement.candidates(spec, dealt), owners)
+        return new Writer(catalog, view, spec, group, Placement.candidates(spec, group), owners)
                 .explanation(datum);
     }
 

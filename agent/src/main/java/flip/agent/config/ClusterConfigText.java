@@ -54,21 +54,12 @@ final class ClusterConfigText {
         Optional<ImmutableSortedSet<String>> keys = Optional.ofNullable(KNOWN.get(path));
         ImmutableList.Builder<Json.Member> members = ImmutableList.builder();
         for (Json.Member member : object.members()) {
-            if (keys.isEmpty()
-                    || (keys.get().contains(member.key()) && !isAutomaticFailback(member))) {
+            if (keys.isEmpty() || keys.get().contains(member.key())) {
                 String below = path + "/" + (keys.isEmpty() ? "*" : member.key());
                 Json kept = known(member.value(), below);
                 members.add(new Json.Member(member.key(), member.position(), kept));
             }
         }
         return new Json.Members(object.position(), members.build());
-    }
-
-    /**
-     * Earlier versions accept this default, and leave it out. An upgrade must not change a digest.
-     */
-    private static boolean isAutomaticFailback(Json.Member member) {
-        return member.key().equals("failback")
-                && member.value().scalar().equals(Optional.of("auto"));
     }
 }

@@ -153,7 +153,7 @@ public final class StateFile implements AutoCloseable {
      * payload or the one before.
      */
     public void store(byte[] payload) throws DataDirRefused {
-        // A state without the note counts as that of an old version, and all its paths are offered.
+        // Without the note, the programs of an earlier file could not release their data.
         if (programs.isPresent() && Files.notExists(dataDir.file(PROGRAMS_NAME))) {
             storePrograms(programs.get());
         }

@@ -84,8 +84,7 @@ public record OfferedPrograms(ScriptsDirs dirs, ImmutableSortedSet<String> paths
                         .forEach(part -> texts.add(part.configurationText()));
                 texts.remove("");
                 texts.forEach(text -> needed.addAll(pathsIn(reader.read(text))));
-                // Earlier versions of flip wrote no list, and offered everything.
-                StateFile.peekPrograms(dataDir).ifPresent(needed::retainAll);
+                needed.retainAll(StateFile.peekPrograms(dataDir).orElse(Set.of()));
             }
         } catch (DataDirRefused | WireException | IllegalArgumentException e) {
             needed.clear(); // The code that acts on the state reports the error.

@@ -108,14 +108,6 @@ class SupervisionReaderTest {
     }
 
     @Test
-    void anAutomaticFailbackHasTheDigestOfEarlierVersions() {
-        assertThat(Fixtures.catalog(file("'failback': 'auto'")).configuration().text())
-                .doesNotContain("failback");
-        assertThat(Fixtures.catalog(file("'failback': '5 min'")).configuration().text())
-                .contains("failback");
-    }
-
-    @Test
     void theClusterCanBringNeitherArgumentsNorPrograms(@TempDir Path folder) throws IOException {
         Path later =
                 Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));

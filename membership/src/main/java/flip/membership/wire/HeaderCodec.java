@@ -10,9 +10,6 @@ final class HeaderCodec {
     private static final int WANTS_OUT = 1;
     private static final int LEASED = 2;
 
-    /** Fixed number that earlier versions read. */
-    private static final long RESERVED = 0;
-
     private HeaderCodec() {}
 
     static void write(WireWriter message, Header header) {
@@ -29,7 +26,6 @@ final class HeaderCodec {
         out.fixed(header.clusterId());
         out.number(header.generation());
         out.number(header.epoch());
-        out.fixed(RESERVED);
         out.signed(header.settled());
         ViewCodec.writeConfigVersion(out, header.configVersion());
         message.part(out);
@@ -47,7 +43,7 @@ final class HeaderCodec {
                 in.fixed("the cluster id"),
                 in.number("the generation"),
                 in.number("the epoch"),
-                settled(in),
+                in.signed("the settled epoch"),
                 ViewCodec.readConfigVersion(in),
                 (marks & WANTS_OUT) != 0 ? Header.Wants.OUT : Header.Wants.UP,
                 (marks & LEASED) != 0,
@@ -69,11 +65,6 @@ final class HeaderCodec {
         return Arrays.stream(Header.Problem.values())
                 .filter(problem -> (marks & mark(problem)) != 0)
                 .collect(Sets.toImmutableEnumSet());
-    }
-
-    private static long settled(WireReader in) throws WireException {
-        in.fixed("the reserved field");
-        return in.signed("the settled epoch");
     }
 
     private static int mark(Header.Problem problem) {

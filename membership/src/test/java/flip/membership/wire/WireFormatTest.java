@@ -39,12 +39,12 @@ class WireFormatTest {
     @Test
     void anotherVersionIsRefusedByName() {
         byte[] bytes = ping();
-        bytes[0] = 4;
+        bytes[0] = 3;
 
         assertThatThrownBy(() -> Wire.decode(bytes))
                 .isInstanceOf(WireException.class)
                 .hasMessage(
-                        "the version of the format must be 3, not 4, at byte 0: "
+                        "the version of the format must be 4, not 3, at byte 0: "
                                 + "this server runs an older or a newer flip");
     }
 
@@ -109,7 +109,7 @@ class WireFormatTest {
         bytes[2]++;
 
         assertThatThrownBy(() -> Wire.decode(bytes))
-                .hasMessage("a header has at most 59 bytes, not 60, at byte 2");
+                .hasMessage("a header has at most 51 bytes, not 52, at byte 2");
     }
 
     @Test

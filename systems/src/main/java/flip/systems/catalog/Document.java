@@ -28,7 +28,7 @@ import java.util.function.BiFunction;
  * </pre>
  *
  * <p>SERVERS are the home and the stand-ins of one group. Each is its place among the servers of
- * the system, in two hexadecimal digits. A text without this part is of an earlier version of flip.
+ * the system, in two hexadecimal digits. A text without this part is a plain file.
  */
 public final class Document {
     private static final String BETWEEN = "\n--\n";

@@ -1,5 +1,6 @@
 package flip.systems.placement;
 
+import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.Catalog;
@@ -13,24 +14,13 @@ import java.util.Optional;
 final class Former {
     private final Plan plan;
 
-    /** Homes for a document of an earlier version of flip, which has none. */
-    private final Optional<Homes> implied;
-
     Former(Catalog before, View view) {
         plan = new Plan(before, view, before.configuration().roster().ids().first());
-        boolean isFile =
-                before.configuration().file().equals(before.configuration().configVersion());
-        implied = isFile ? Optional.of(Homes.first(before)) : Optional.empty();
     }
 
     /** Home and stand-ins; empty for a new group. */
     List<ServerId> dealt(SystemSpec spec, DataGroup group) {
-        return find(spec, group)
-                .map(
-                        was ->
-                                implied.map(it -> it.of(was.spec(), was.group()))
-                                        .orElse(was.group().dealt()))
-                .orElse(List.of());
+        return find(spec, group).map(was -> was.group().dealt()).orElse(ImmutableList.of());
     }
 
     Optional<ServerId> owner(SystemSpec spec, DataGroup group) {

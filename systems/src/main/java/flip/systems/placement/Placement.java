@@ -20,7 +20,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -60,16 +59,10 @@ public final class Placement {
     public static ImmutableSortedMap<String, ImmutableList<ServerId>> of(
             SystemSpec spec, View view) {
         Placement placement = new Placement(spec, view);
-        Function<DataGroup, ImmutableList<ServerId>> owners = placement::owners;
-        if (spec.kind() != SystemSpec.Kind.REPLICATE
-                && !placement.up.isEmpty()
-                && spec.groups().stream().allMatch(group -> group.dealt().isEmpty())) {
-            owners = new Rounds(spec, placement.up, placement::eligible)::owners;
-        }
         return spec.groups().stream()
                 .collect(
                         ImmutableSortedMap.toImmutableSortedMap(
-                                String::compareTo, DataGroup::name, owners));
+                                String::compareTo, DataGroup::name, placement::owners));
     }
 
     /** All servers of the system, in the order in which they get the group. */

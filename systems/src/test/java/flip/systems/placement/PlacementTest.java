@@ -99,6 +99,9 @@ class PlacementTest {
                 }
                 if (up != 0) {
                     assertThat(counts).hasSize(Integer.bitCount(up));
+                }
+                // After a second failure the load is only roughly even: nothing moves twice.
+                if (up != 0 && Integer.bitCount(up) >= deployment.servers().size() - 1) {
                     assertThat(Collections.max(counts.values()) - Collections.min(counts.values()))
                             .as("%s of %s", owners, view)
                             .isLessThanOrEqualTo(1);
