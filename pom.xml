@@ -273,8 +273,6 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- JDK 22 and later refuse to run Error Prone without it; earlier ones ignore it. -->
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <!-- Each concatenation that is linked when it first runs takes the agent a millisecond of its start. -->
-            <arg>-XDstringConcat=inline</arg>
             <arg>${error.prone.argument}</arg>
           </compilerArgs>
           <annotationProcessorPaths>

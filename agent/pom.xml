@@ -118,16 +118,6 @@
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
-                    <!-- Parts that flip never uses. Java keeps the name of each file in memory. -->
-                    <exclude>com/google/common/cache/**</exclude>
-                    <exclude>com/google/common/eventbus/**</exclude>
-                    <exclude>com/google/common/graph/**</exclude>
-                    <exclude>com/google/common/reflect/**</exclude>
-                    <exclude>io/netty/handler/codec/compression/**</exclude>
-                    <exclude>io/netty/handler/codec/http/multipart/**</exclude>
-                    <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
-                    <exclude>io/netty/handler/codec/spdy/**</exclude>
-                    <exclude>io/netty/handler/ssl/**</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -147,6 +137,27 @@
                   </manifestEntries>
                 </transformer>
               </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The class list and the class archive. -Dexec.skip leaves them out. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.1</version>
+        <executions>
+          <execution>
+            <id>training-run</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/../packaging/training-run</executable>
+              <arguments>
+                <argument>${project.build.directory}/flip.jar</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

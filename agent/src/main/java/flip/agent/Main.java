@@ -10,7 +10,6 @@ import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.LogQueue;
 import flip.agent.telemetry.LogStyle;
 import java.nio.file.Path;
-import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,6 @@ public final class Main {
 
     /** Runs an agent to its end. Nothing may be logged before the settings of the log are known. */
     private static int agent(Path config, Optional<String> id) {
-        skipUnusedProviders();
         ReadResult readResult = ConfigurationFile.read(config, LocalIdSource.of(id), false);
         if (readResult instanceof ReadResult.Accepted accepted) {
             LogStyle.apply(accepted.settings().logLevel());
@@ -70,17 +68,5 @@ public final class Main {
         return new HeapWatch(
                 List.of(flip, "release", "-c", config.toString(), "-n", settings.self().value()),
                 agent::leave);
-    }
-
-    /**
-     * Lets Java find its ciphers without loading the providers of RSA, elliptic curves and TLS
-     * first. That saves a megabyte. An order that the administrator has changed stays.
-     */
-    private static void skipUnusedProviders() {
-        if ("SunRsaSign".equals(Security.getProperty("security.provider.2"))
-                && "SunJCE".equals(Security.getProperty("security.provider.5"))) {
-            Security.setProperty("security.provider.2", "SunJCE");
-            Security.setProperty("security.provider.5", "SunRsaSign");
-        }
     }
 }

@@ -36,7 +36,6 @@ final class HttpsChecks {
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
                     "-XX:-UsePerfData",
-                    "-Xlog:disable",
                     "-Dfile.encoding=UTF-8");
 
     private static final String ENDED = "the process for https has ended";

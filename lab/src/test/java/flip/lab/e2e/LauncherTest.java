@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherTest {
     private static final Path LAUNCHER =
             Path.of(System.getProperty("flip.repository", "..")).resolve("bin/flip");
+
+    /** A fake Java that prints its arguments, and counts the archives that it makes. */
+    private static final String DUMPING_JAVA =
+            """
+            echo "$@"
+            [ "$1" != -Xshare:dump ] || echo archive | tee "${3#*=}" >>"$JAVA_HOME/dumps"
+            """;
 
     /** The file that the launched process writes to, so that no child of its can hold us. */
     @TempDir Path folder;
@@ -66,19 +75,95 @@ class LauncherTest {
         assertThat(ran.output().lines()).anyMatch(line -> line.startsWith("PATH=/"));
     }
 
-    /**
-     * An option may be locked in one update of Java, and free in the next. Java 17.0.11 did not
-     * start.
-     */
-    @Test
-    void unknownAndLockedOptionsAreAllowedBeforeAllOthers() throws Exception {
-        Ran ran = launchWithJavaThatRuns("printf '%s\\n' \"$@\"");
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:MaxHeapSiz=64m", "-Xmz64m", "Xmx64m"})
+    void aMisspeltJavaOptionIsRefusedByName(String option) throws Exception {
+        Ran ran = version(option);
 
-        assertThat(ran.output().lines().limit(3))
-                .containsExactlyInAnyOrder(
-                        "-XX:+IgnoreUnrecognizedVMOptions",
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:+UnlockExperimentalVMOptions");
+        assertThat(ran.exitCode()).isEqualTo(1);
+        assertThat(folder.resolve("errors")).content().contains(option.replace("-XX:", ""));
+    }
+
+    @Test
+    void javaHasNoWarningForTheOptionsOfTheLauncher() throws Exception {
+        Ran ran = version("");
+
+        assertThat(ran.output()).startsWith("flip ");
+        assertThat(folder.resolve("errors")).content().isEmpty();
+    }
+
+    @Test
+    void warningsOfJavaStayOutOfStandardOutput() throws Exception {
+        Ran ran = version("-Xmn200m"); // More than the heap.
+
+        assertThat(folder.resolve("errors")).content().contains("[warning]");
+        assertThat(ran.output()).startsWith("flip ").hasLineCount(1);
+    }
+
+    /** A training run that fails does not fail the build. */
+    @Test
+    void theClassListCoversTheAgentAndTheCommands() throws IOException {
+        assertThat(Files.readAllLines(LAUNCHER.resolveSibling("../agent/target/flip.classlist")))
+                .contains("flip/agent/Agent", "flip/agent/cli/StatusTable")
+                .anyMatch(name -> name.endsWith("/NodeExit$Left"));
+    }
+
+    @Test
+    void theArchiveIsMadeOnceForEachJarAndEachBuildOfJava() throws Exception {
+        javaHome("JAVA_VERSION=\"17.0.1\"\n", DUMPING_JAVA);
+        Map<String, String> environment = jarWithClassList();
+
+        assertThat(launch(LAUNCHER, environment).said()).contains("SharedArchiveFile=" + folder);
+        launch(LAUNCHER, environment);
+        assertThat(folder.resolve("dumps")).content().hasLineCount(1);
+
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17.0.1\"\nBUILD=2\n");
+        launch(LAUNCHER, environment);
+        assertThat(folder.resolve("dumps")).content().hasLineCount(2);
+
+        Files.writeString(folder.resolve("some.jar"), "newer");
+        launch(LAUNCHER, environment);
+        assertThat(folder.resolve("dumps")).content().hasLineCount(3);
+    }
+
+    /** Under {@code sudo -E}, the home is that of another user. */
+    @Test
+    void noArchiveIsTakenFromTheHomeFolder() throws Exception {
+        javaHome("JAVA_VERSION=\"17.0.1\"\n", DUMPING_JAVA);
+        Path cache = Files.createDirectories(folder.resolve(".cache/flip"));
+        Map<String, String> environment = new HashMap<>(jarWithClassList());
+        environment.put("HOME", folder.toString());
+        environment.put("FLIP_ARCHIVE_DIR", cache.toString());
+        assertThat(launch(LAUNCHER, environment).said()).contains("SharedArchiveFile=" + cache);
+
+        environment.remove("FLIP_ARCHIVE_DIR");
+
+        assertThat(launch(LAUNCHER, environment).said()).doesNotContain(cache.toString());
+    }
+
+    /** Returns the environment in which the launcher archives that jar with the fake Java. */
+    private Map<String, String> jarWithClassList() throws IOException {
+        Path jar = Files.createFile(folder.resolve("some.jar"));
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+        Files.createFile(folder.resolve("some.classlist"));
+        return Map.of(
+                "JAVA_HOME", folder.toString(), "FLIP_JAR", jar.toString(), "FLIP_ARCHIVE", "now");
+    }
+
+    /** Runs the real Java. Its standard error goes to the file "errors". */
+    private Ran version(String javaOptions) throws Exception {
+        return Ran.command(
+                Map.of(
+                        "JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "FLIP_JAVA_OPTIONS",
+                        javaOptions),
+                List.of(
+                        "sh",
+                        "-c",
+                        "exec \"$0\" --version 2>\"$1/errors\"",
+                        LAUNCHER.toString(),
+                        folder.toString()));
     }
 
     private Ran launchWithJavaThatRuns(String shell) throws Exception {
@@ -100,9 +185,10 @@ class LauncherTest {
     void theArchiveTakesNoClassFromTheCurrentFolder() throws Exception {
         Path flip =
                 Files.copy(LAUNCHER, Files.createDirectory(folder.resolve("bin")).resolve("flip"));
+        Files.copy(LAUNCHER.resolveSibling("class-archive"), flip.resolveSibling("class-archive"));
         Path lib = Files.createDirectory(folder.resolve("lib"));
         Files.copy(LAUNCHER.resolveSibling("../agent/target/flip.jar"), lib.resolve("flip.jar"));
-        Files.writeString(lib.resolve("classes.txt"), "flip/agent/Main\nflip/lab/e2e/Netns\n");
+        Files.writeString(lib.resolve("flip.classlist"), "flip/agent/Main\nflip/lab/e2e/Netns\n");
         Path current = LAUNCHER.resolveSibling("../lab/target/classes");
         assertThat(current.resolve("flip/lab/e2e/Netns.class")).exists();
         Path loaded = folder.resolve("loaded");
@@ -127,20 +213,11 @@ class LauncherTest {
     @Test
     void noUmaskLetsOthersWriteWhatFlipMakes() throws Exception {
         javaHome("JAVA_VERSION=\"17.0.1\"\n", "umask >>" + folder + "/masks");
-        Path jar = Files.createFile(folder.resolve("some.jar"));
 
         outcome(
                 start(
                         List.of("sh", "-c", "umask 004 && exec \"$0\"", LAUNCHER.toString()),
-                        Map.of(
-                                "JAVA_HOME",
-                                folder.toString(),
-                                "XDG_CACHE_HOME",
-                                folder.toString(),
-                                "FLIP_JAR",
-                                jar.toString(),
-                                "FLIP_ARCHIVE",
-                                "now")));
+                        jarWithClassList()));
 
         // One Java process makes the archive, and one is flip.
         assertThat(folder.resolve("masks")).hasContent("0026\n0026");

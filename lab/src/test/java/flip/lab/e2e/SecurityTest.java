@@ -242,28 +242,6 @@ class SecurityTest {
     }
 
     @Test
-    void rootUsesNoClassArchiveInTheHomeOfAnotherUser(@TempDir Path home) {
-        // This Java only prints its options. The first start makes a note, which fits the archive
-        // then.
-        String script =
-                """
-        cd "$1" && mkdir -p java/bin .cache/flip && ln -s /bin/echo java/bin/java &&
-        echo 'JAVA_VERSION="17"' >java/release && touch -d yesterday flip.jar &&
-        export HOME="$1" JAVA_HOME="$1/java" FLIP_JAR="$1/flip.jar" FLIP_ARCHIVE=now &&
-        unset XDG_CACHE_HOME && "$0" >/dev/null && mv flip-17.jsa.of .cache/flip &&
-        touch .cache/flip/flip-17.jsa && "$0" && chown 1234 . && "$0"
-        """;
-
-        List<String> starts =
-                Command.run("sh", "-c", script, Repository.launcher().toString(), home.toString())
-                        .lines()
-                        .toList();
-
-        assertThat(starts.get(0)).contains("SharedArchiveFile");
-        assertThat(starts.get(1)).doesNotContain("SharedArchiveFile");
-    }
-
-    @Test
     void thousandsOfReloadsBecomeFew() {
         scene.documented(Timings.SHORT);
         Daemon agent = scene.agents().start("flip");

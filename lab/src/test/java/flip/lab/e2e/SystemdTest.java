@@ -52,9 +52,6 @@ class SystemdTest {
 
     @Test
     void theUnitAcquiresReloadsSurvivesAKillAndStops() {
-        // The agent waits for its archive. At the lowest priority, a busy machine needs minutes.
-        host.write("/usr/local/bin/nice", "#!/bin/sh\nshift 2\nexec \"$@\"");
-        host.run("chmod 700 /usr/local/bin/nice");
         host.run("echo FLIP_ARCHIVE=now >>/etc/default/flip");
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.run("systemctl start flip");
