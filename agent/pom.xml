@@ -58,6 +58,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>..</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF/licenses/flip</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <!-- As whoever starts an agent may have it set: no script of the agent's is to see it. -->
@@ -118,6 +130,8 @@
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                    <!-- Each library's own copy is in META-INF/licenses. -->
+                    <exclude>META-INF/NOTICE.txt</exclude>
                   </excludes>
                 </filter>
               </filters>
