@@ -119,9 +119,9 @@
         <version>2.0.20</version>
       </dependency>
       <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-jdk14</artifactId>
-        <version>2.0.20</version>
+        <groupId>ch.qos.logback</groupId>
+        <artifactId>logback-classic</artifactId>
+        <version>1.6.6</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>

@@ -32,7 +32,7 @@ import flip.agent.runtime.WarmUpCluster;
 import flip.agent.script.OfferedPrograms;
 import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.EventFile;
-import flip.agent.telemetry.LogStyle;
+import flip.agent.telemetry.Logging;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.systems.NodeExit;
@@ -154,7 +154,7 @@ final class Agent {
                 Upkeep upkeep = desk.upkeep();
                 EventFile events = new EventFile(settings.dataDir());
                 ScriptRunner runner = new ScriptRunner(programs.folders())) {
-            LogStyle.record(events);
+            Logging.record(events);
             agentAdminSource.attach(events);
 
             keys.load();
@@ -306,7 +306,7 @@ final class Agent {
 
     /** Ends the process at once, after the last lines of the log. */
     private static void halt(int code) {
-        System.out.close();
+        Logging.stop();
         Runtime.getRuntime().halt(code);
     }
 

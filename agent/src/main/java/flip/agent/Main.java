@@ -7,13 +7,11 @@ import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
-import flip.agent.telemetry.LogQueue;
-import flip.agent.telemetry.LogStyle;
+import flip.agent.telemetry.Logging;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Entry point of the process. Starts the agent, or passes a command on. */
 public final class Main {
@@ -23,7 +21,7 @@ public final class Main {
     public static void main(String[] arguments) {
         try {
             if (List.of(arguments).contains("release")) { // The only other command that logs.
-                LogStyle.apply(Level.INFO);
+                Logging.startBlocking();
             }
             Optional<AgentArguments> agent = AgentArguments.parse(arguments);
             System.exit(
@@ -41,8 +39,7 @@ public final class Main {
     private static int agent(Path config, Optional<String> id) {
         ReadResult readResult = ConfigurationFile.read(config, LocalIdSource.of(id), false);
         if (readResult instanceof ReadResult.Accepted accepted) {
-            LogStyle.apply(accepted.settings().logLevel());
-            LogQueue.intoStandardOutput();
+            Logging.startAsync(accepted.settings().logLevel());
             try {
                 Agent agent = new Agent(config, accepted.settings());
                 Signals.on("TERM", agent::leave);
@@ -56,7 +53,7 @@ public final class Main {
                 heapWatch.begin();
                 return heapWatch.exitCode(agent.run());
             } finally {
-                System.out.close(); // Waits for the last lines of the log.
+                Logging.stop();
             }
         }
         System.err.println(TextSanitizer.printableJson(readResult.report()));

@@ -36,13 +36,13 @@ class ImportTableTest {
     }
 
     @Test
-    void onlyTheStyleOfTheLogUsesItsBackEnd() {
+    void onlyTelemetryUsesTheBackEndOfTheLog() {
         noClasses()
                 .that()
-                .doNotHaveSimpleName("LogStyle")
+                .resideOutsideOfPackage("flip.agent.telemetry")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("java.util.logging..")
+                .resideInAnyPackage("ch.qos.logback..", "java.util.logging..")
                 .because("all others write to slf4j")
                 .check(SHELL);
     }

@@ -6,9 +6,6 @@ import flip.agent.os.FileAccess;
 import flip.agent.os.TextSanitizer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,7 +17,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -40,16 +36,17 @@ public final class EventFile implements AutoCloseable {
 
     private final Path newer;
     private final Path older;
-    private final LogQueue queue;
+    private final BoundedAsyncAppender queue;
     private long lastId;
 
     public EventFile(Path dataDir) {
         newer = dataDir.resolve("events");
         older = dataDir.resolve("events.old");
         queue =
-                new LogQueue(
-                        new Appender(),
-                        LogQueue.LIMIT_BYTES,
+                new BoundedAsyncAppender(
+                        "flip-events",
+                        this::append,
+                        BoundedAsyncAppender.MAX_BYTES,
                         count ->
                                 add(
                                         "agent",
@@ -62,7 +59,7 @@ public final class EventFile implements AutoCloseable {
         } catch (IOException e) {
             add("agent", "earlier events cannot be read: " + e);
         }
-        queue.write('\n'); // A crash may have left half a line.
+        queue.submit("\n"); // A crash may have left half a line.
     }
 
     synchronized void add(String kind, String text) {
@@ -75,8 +72,7 @@ public final class EventFile implements AutoCloseable {
                         + "\t"
                         + Ascii.truncate(TextSanitizer.printable(text), LONGEST_TEXT, "...")
                         + "\n";
-        byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
-        queue.write(bytes, 0, bytes.length);
+        queue.submit(line);
     }
 
     /** The first events after the one with that id. */
@@ -137,34 +133,23 @@ public final class EventFile implements AutoCloseable {
     /** Waits a moment for the last events. */
     @Override
     public void close() {
-        queue.close();
+        queue.stop();
     }
 
-    private final class Appender extends OutputStream {
-        @Override
-        public void write(int oneByte) throws IOException {
-            write(new byte[] {(byte) oneByte});
+    private void append(byte[] line) throws IOException {
+        if (isForeign(newer)) {
+            throw new IOException(newer + " belongs to another user");
         }
-
-        @Override
-        public void write(byte[] line, int from, int length) throws IOException {
-            if (isForeign(newer)) {
-                throw new IOException(newer + " belongs to another user");
-            }
-            if (newer.toFile().length() > LIMIT_BYTES) {
-                Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
-            }
-            try (FileChannel out =
-                    FileChannel.open(
-                            newer,
-                            Set.of(
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.APPEND,
-                                    LinkOption.NOFOLLOW_LINKS),
-                            PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString("rw-------")))) {
-                out.write(ByteBuffer.wrap(line, from, length));
-            }
+        if (newer.toFile().length() > LIMIT_BYTES) {
+            Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
         }
+        if (Files.notExists(newer, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createFile(
+                    newer,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rw-------")));
+        }
+        // Not through a FileChannel, which an interrupt would close before the last events.
+        Files.write(newer, line, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
     }
 }

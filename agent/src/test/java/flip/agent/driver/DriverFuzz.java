@@ -1,5 +1,7 @@
 package flip.agent.driver;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.address.AddressWatch;
 import flip.agent.fuzz.Limits;
@@ -21,9 +23,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fuzz test: whatever a driver says, and whenever it ends, each run has exactly one outcome, and
@@ -35,7 +36,7 @@ public final class DriverFuzz {
     private static final String SYSTEM = "ip";
     private static final int BYTES_EACH = 2_000;
     private static final Duration LONG = Duration.ofMinutes(10);
-    private static final Logger LOG = Logger.getLogger("flip");
+    private static final Logger LOG = (Logger) LoggerFactory.getLogger("flip");
 
     private DriverFuzz() {}
 

@@ -2,52 +2,48 @@ package flip.agent.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import flip.systems.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A driver that does not take the last will. */
 class RefusedWillTest {
     private static final String NAME = "sulky";
     private static final String REFUSED =
-            "WARNING driver sulky does not take the last will: no room for it";
+            "WARN driver sulky does not take the last will: no room for it";
     private static final String HAS =
             "INFO driver sulky has the last will: if this agent dies, others take over at once";
-    private static final Logger LOG = Logger.getLogger("flip.will");
+    private static final Logger LOG = (Logger) LoggerFactory.getLogger("flip.will");
 
     private final Queue<String> logged = new ConcurrentLinkedQueue<>();
     private final List<DriverRequest> asked = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
     private final DriverLastWill will =
             new DriverLastWill(NAME, DriverTimeouts.DEFAULT.reply(), asked::add, fault -> {});
-    private final Handler handler =
-            new Handler() {
+    private final AppenderBase<ILoggingEvent> appender =
+            new AppenderBase<>() {
                 @Override
-                public void publish(LogRecord entry) {
-                    String line = entry.getLevel() + " " + entry.getMessage();
+                protected void append(ILoggingEvent entry) {
+                    String line = entry.getLevel() + " " + entry.getFormattedMessage();
                     if (line.contains(NAME)) {
                         logged.add(line);
                     }
                 }
-
-                @Override
-                public void flush() {}
-
-                @Override
-                public void close() {}
             };
 
     @BeforeEach
     void isReady() {
-        LOG.addHandler(handler);
+        appender.start();
+        LOG.addAppender(appender);
         will.node(events::add);
         will.begins("will");
         will.ready();
@@ -55,7 +51,7 @@ class RefusedWillTest {
 
     @AfterEach
     void remove() {
-        LOG.removeHandler(handler);
+        LOG.detachAppender(appender);
     }
 
     private void handOver(DriverMessage.Verdict answer) {

@@ -32,6 +32,19 @@ class EventFileTest {
     }
 
     @Test
+    void closingWritesTheLastEvents() throws IOException {
+        try (EventFile file = new EventFile(folder)) {
+            for (int count = 0; count < 20; count++) {
+                file.add("move", "last");
+            }
+        }
+
+        try (EventFile reopened = new EventFile(folder)) {
+            assertThat(reopened.after(0)).hasSize(20);
+        }
+    }
+
+    @Test
     void theOldestEventsMakeRoom() throws IOException {
         try (EventFile file = new EventFile(folder)) {
             for (int count = 1; count <= 1000; count++) {

@@ -2,79 +2,67 @@ package flip.agent.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import java.nio.charset.StandardCharsets;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class LogStyleTest {
-    private final PrintStream usual = System.out;
-    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+    private static final LogStyle JOURNAL = new LogStyle(true);
 
-    @BeforeEach
-    void catchLog() {
-        System.setOut(new PrintStream(log, false, StandardCharsets.UTF_8));
-    }
-
-    @AfterEach
-    void restoreOutput() {
-        System.setOut(usual);
-    }
+    private final StringBuilder log = new StringBuilder();
 
     @Test
     void aPersonReadsTimeAndSeverity() {
-        new LogStyle(false).publish(new LogRecord(Level.WARNING, "the disk is full"));
+        log.append(new LogStyle(false).doLayout(event(Level.WARN, "the disk is full")));
 
-        assertThat(log.toString(StandardCharsets.UTF_8))
+        assertThat(log.toString())
                 .matches(
                         "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}(Z|[+-]\\d\\d:\\d\\d) WARN  the disk is full\n");
     }
 
     @Test
     void theJournalReadsTheSeverityAsANumber() {
-        LogStyle journal = new LogStyle(true);
-        journal.publish(new LogRecord(Level.SEVERE, "héld {0} %s"));
-        journal.publish(new LogRecord(Level.WARNING, "a"));
-        journal.publish(new LogRecord(Level.INFO, "b"));
-        journal.publish(new LogRecord(Level.FINE, "c"));
+        log.append(JOURNAL.doLayout(event(Level.ERROR, "héld {0} %s")));
+        log.append(JOURNAL.doLayout(event(Level.WARN, "a")));
+        log.append(JOURNAL.doLayout(event(Level.INFO, "b")));
+        log.append(JOURNAL.doLayout(event(Level.DEBUG, "c")));
 
-        assertThat(log.toString(StandardCharsets.UTF_8))
-                .isEqualTo("<3>héld {0} %s\n<4>a\n<6>b\n<7>c\n");
+        assertThat(log.toString()).isEqualTo("<3>héld {0} %s\n<4>a\n<6>b\n<7>c\n");
     }
 
     @Test
     void anExceptionComesWithItsTrace() {
-        LogRecord failed = new LogRecord(Level.SEVERE, "failed");
-        failed.setThrown(new IllegalStateException("why\u001b"));
-        new LogStyle(true).publish(failed);
+        LoggingEvent failed = event(Level.ERROR, "failed");
+        failed.setThrowableProxy(new ThrowableProxy(new IllegalStateException("why\u001b")));
+        log.append(JOURNAL.doLayout(failed));
 
-        assertThat(log.toString(StandardCharsets.UTF_8))
+        assertThat(log.toString())
                 .startsWith("<3>failed\njava.lang.IllegalStateException: why\\u001b\n\tat ");
     }
 
     @Test
     void noExceptionForgesALine() {
-        LogRecord failed = new LogRecord(Level.SEVERE, "failed");
-        failed.setThrown(new IllegalStateException("a\n<3>b", new AssertionError("c\nd")));
-        new LogStyle(true).publish(failed);
+        LoggingEvent failed = event(Level.ERROR, "failed");
+        failed.setThrowableProxy(
+                new ThrowableProxy(
+                        new IllegalStateException("a\n<3>b", new AssertionError("c\nd"))));
+        log.append(JOURNAL.doLayout(failed));
 
-        assertThat(log.toString(StandardCharsets.UTF_8))
-                .contains("a\\n\\u003c3>b\n\tat ", "c\\nd\n");
+        assertThat(log.toString()).contains("a\\n\\u003c3>b\n\tat ", "c\\nd\n");
     }
 
     /** The journal would cut the line itself, and read a severity from the start of the rest. */
     @Test
     void noLongTextChoosesItsSeverity() {
         String text = "<0>€".repeat(20_000);
-        LogRecord failed = new LogRecord(Level.INFO, text);
-        failed.setThrown(new IllegalStateException(text));
-        new LogStyle(true).publish(failed);
+        LoggingEvent failed = event(Level.INFO, text);
+        failed.setThrowableProxy(new ThrowableProxy(new IllegalStateException(text)));
+        log.append(JOURNAL.doLayout(failed));
 
-        String written = log.toString(StandardCharsets.UTF_8);
+        String written = log.toString();
         assertThat(written.lines())
                 .allMatch(line -> line.getBytes(StandardCharsets.UTF_8).length < 48 * 1024)
                 .noneMatch(line -> line.startsWith("<0>"));
@@ -86,8 +74,16 @@ class LogStyleTest {
 
     @Test
     void noTextForgesALine() {
-        new LogStyle(true).publish(new LogRecord(Level.INFO, "a\n<3>b\033"));
+        log.append(JOURNAL.doLayout(event(Level.INFO, "a\n<3>b\033")));
 
-        assertThat(log.toString(StandardCharsets.UTF_8)).hasLineCount(1).doesNotContain("\033");
+        assertThat(log.toString()).hasLineCount(1).doesNotContain("\033");
+    }
+
+    private static LoggingEvent event(Level level, String message) {
+        LoggingEvent event = new LoggingEvent();
+        event.setInstant(Instant.parse("2026-01-01T00:00:00Z"));
+        event.setLevel(level);
+        event.setMessage(message);
+        return event;
     }
 }

@@ -100,6 +100,17 @@ class LauncherTest {
         assertThat(ran.output()).startsWith("flip ").hasLineCount(1);
     }
 
+    @Test
+    void theStatusCommandDoesNotLoadLogback() throws Exception {
+        Outcome outcome =
+                outcome(
+                        start(
+                                List.of(LAUNCHER.toString(), "status", "-s", folder + "/none"),
+                                Map.of("FLIP_JAVA_OPTIONS", "-verbose:class")));
+
+        assertThat(outcome.said()).contains("StatusCommand").doesNotContain("ch.qos.logback");
+    }
+
     /** A training run that fails does not fail the build. */
     @Test
     void theClassListCoversTheAgentAndTheCommands() throws IOException {

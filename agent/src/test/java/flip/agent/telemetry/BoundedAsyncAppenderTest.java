@@ -4,34 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class LogQueueTest {
-    private static final int LIMIT_BYTES = 100;
+class BoundedAsyncAppenderTest {
+    private static final int LIMIT_BYTES = 14 * BoundedAsyncAppender.MIN_LINE_BYTES;
 
     private final Reader reader = new Reader();
-    private final LogQueue queue = new LogQueue(reader, LIMIT_BYTES, this::missing);
+    private final BoundedAsyncAppender queue =
+            new BoundedAsyncAppender("test", reader, LIMIT_BYTES, this::missing);
 
     /** Output that takes a line for each permit, or refuses it. */
-    private static final class Reader extends OutputStream {
+    private static final class Reader implements BoundedAsyncAppender.Output {
         final Semaphore permits = new Semaphore(0);
         final List<String> lines = new ArrayList<>();
+        final AtomicInteger refused = new AtomicInteger();
         volatile boolean gone;
-
-        @Override
-        public void write(int oneByte) {
-            throw new AssertionError("a line is written at a time");
-        }
 
         @Override
         public void write(byte[] line) throws IOException {
             permits.acquireUninterruptibly();
             if (gone) {
+                refused.incrementAndGet();
                 throw new IOException("Broken pipe");
             }
             synchronized (lines) {
@@ -82,7 +80,7 @@ class LogQueueTest {
         log("line 2");
         reader.permits.release(2);
 
-        queue.close();
+        queue.stop();
 
         assertThat(reader.lines()).containsExactly("line 1", "line 2");
     }
@@ -91,7 +89,7 @@ class LogQueueTest {
     void aReaderThatNeverReadsDoesNotStopTheClose() {
         log("line 1");
 
-        queue.close();
+        queue.stop();
 
         assertThat(reader.lines()).isEmpty();
     }
@@ -102,8 +100,7 @@ class LogQueueTest {
         reader.permits.release(2);
         log("line 1");
         log("line 2");
-        await().until(() -> reader.permits.availablePermits() == 0);
-        queue.close();
+        await().until(() -> reader.refused.get() == 2);
 
         reader.gone = false;
         reader.permits.release(1000);
@@ -114,8 +111,7 @@ class LogQueueTest {
     }
 
     private void log(String line) {
-        byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
-        queue.write(bytes, 0, bytes.length);
+        queue.submit(line);
     }
 
     private void missing(long lines) {
