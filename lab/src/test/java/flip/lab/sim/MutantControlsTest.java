@@ -18,15 +18,16 @@ import static flip.lab.sim.RandomControlsTest.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
-import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Controls with mutants and random runs. With the mistake, an invariant breaks within a number of
- * seeds. Without it, the same seed passes.
+ * Controls with mutants and random runs. With the mistake, a stored seed breaks an invariant.
+ * Without the mistake, the same seed passes.
  */
+@Tag("slow")
 class MutantControlsTest {
     /**
      * Control of one mistake.
@@ -34,18 +35,14 @@ class MutantControlsTest {
      * @param mistake mistake in words
      * @param mutant core with the mistake
      * @param swarm family of the runs
-     * @param seeds most seeds that are run
+     * @param seed seed that breaks an invariant; see {@link FailingSeed}
      * @param byHarm whether only visible harm counts
      */
     private record Control(
-            String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, int seeds, boolean byHarm) {
+            String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed, boolean byHarm) {
         @Override
         public String toString() {
-            return mistake
-                    + (byHarm ? " does harm" : " is noticed")
-                    + " within "
-                    + seeds
-                    + " seeds";
+            return mistake + (byHarm ? " does harm" : " is noticed");
         }
     }
 
@@ -82,7 +79,7 @@ class MutantControlsTest {
                                 "echo = highestProven;",
                                 "echo = highestProven; reached(now, true);"),
                         () -> SMALL.only(ISOLATION, ONE_WAY),
-                        20),
+                        4),
                 of(
                         "R5: a voter objects to the end of a server that it reaches again",
                         Mutant.of(
@@ -96,7 +93,7 @@ class MutantControlsTest {
                                     Reason.REACHED);
                                 """),
                         RandomControlsTest::halfHeard,
-                        400),
+                        20),
                 of(
                         "R7: an incarnation that ended comes up again",
                         Mutant.of(
@@ -108,7 +105,7 @@ class MutantControlsTest {
                                         && state == State.DOWN);
                                 """),
                         () -> SMALL,
-                        20),
+                        2),
                 of(
                         "R11: only servers of the system have to release",
                         Mutant.of(
@@ -119,7 +116,7 @@ class MutantControlsTest {
                                     && isAsked(other, serverState)
                                 """),
                         () -> SMALL.always(RECONFIGURE, LEAVE),
-                        60),
+                        3),
                 of(
                         "R12: a change of the voters skips the old quorum",
                         Mutant.of(
@@ -132,7 +129,7 @@ class MutantControlsTest {
                                     .orElse(known.quorum());
                                 """),
                         () -> SMALL.always(Fault.ORDERS),
-                        40),
+                        4),
                 of(
                         "R21: a proposal outlives the document that it was made from",
                         Mutant.of(
@@ -140,12 +137,12 @@ class MutantControlsTest {
                                 "!chosen && inForce.version() != proposal.base()",
                                 "false"),
                         () -> SMALL.always(Fault.ORDERS, RECONFIGURE).only(LOSS, JITTER),
-                        60),
+                        2),
                 of(
                         "R14: a server without its state takes its old identity from others",
                         LostDiskControlsTest.GUESSED_IDENTITY,
                         () -> SMALL.always(LOST_DISK),
-                        20),
+                        4),
                 of(
                         "R16: a last will names an incarnation that is not durable",
                         Mutant.of(
@@ -153,23 +150,23 @@ class MutantControlsTest {
                                 "long named = self.stateTracker().durable().incarnation();",
                                 "long named = Math.max(number, lastWillIssued) + 1;"),
                         () -> SMALL.always(BARE_KILL, PAUSE),
-                        60),
+                        4),
                 of(
                         "R18: a driver has the last will beside other tools",
                         WILL_COVERS_LESS,
                         () -> SMALL.always(BARE_KILL),
-                        20),
+                        2),
                 new Control(
                         "R18: a driver has the last will beside other tools",
                         WILL_COVERS_LESS,
                         () -> SMALL.always(BARE_KILL),
-                        40,
+                        2,
                         true),
                 of(
                         "formation: a majority of the voters is enough",
                         LostDiskControlsTest.formedByMajority("true"),
                         () -> SMALL,
-                        20));
+                        1));
     }
 
     /** Controls of plain mistakes. */
@@ -182,13 +179,13 @@ class MutantControlsTest {
                                 "Set<ServerId> accepts = new TreeSet<>();",
                                 "java.util.List<ServerId> accepts = new java.util.ArrayList<>();"),
                         MutantControlsTest::slowDisks,
-                        400),
-                of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 10),
+                        160),
+                of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
                         "a plan that does not compare the fitness of servers",
                         Mutant.of("flip.membership.protocol.Fitness", "rank < other.rank", "false"),
                         () -> SMALL.always(Fault.UNFIT),
-                        10),
+                        4),
                 of(
                         "a persistent state that is written only once",
                         Mutant.of(
@@ -204,27 +201,23 @@ class MutantControlsTest {
                                 }
                                 """),
                         () -> SMALL,
-                        10),
+                        1),
                 of(
                         "an answer that does not wait for the disk",
                         Mutant.of("flip.systems.Node", "if (!outbox.canSend(say))", "if (false)"),
                         () -> SMALL,
-                        10),
-                of(
-                        "a vote before the voter's own grant ended",
-                        GRANT_IS_FORGOTTEN,
-                        () -> SMALL,
-                        20),
+                        1),
+                of("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 1),
                 of(
                         "an alive before the others have released",
                         ALIVE_BEFORE_RELEASE,
                         () -> SMALL,
-                        20),
+                        3),
                 of(
                         "a server that settles before down has ended",
                         Mutant.of("flip.systems.Settlement", "!holding.isHeld()", "true"),
                         () -> SMALL,
-                        20),
+                        2),
                 of(
                         "an incarnation that begins before the start sweep is over",
                         Mutant.of(
@@ -232,7 +225,7 @@ class MutantControlsTest {
                                 "this.self = self;",
                                 "this.self = self; released(Moment.NEVER);"),
                         () -> SMALL,
-                        20),
+                        1),
                 of(
                         "an alive before a durable state lists the datum",
                         Mutant.of(
@@ -240,7 +233,7 @@ class MutantControlsTest {
                                 "if (persistentState.knownView().isUp(",
                                 "if (false && persistentState.knownView().isUp("),
                         () -> SMALL,
-                        80),
+                        30),
                 of(
                         "a lease that counts from the ack instead of the ping",
                         Mutant.of(
@@ -248,23 +241,23 @@ class MutantControlsTest {
                                 "granted(from, sentAt, grant)",
                                 "granted(from, now, grant)"),
                         () -> SMALL.always(JITTER, LATENESS, ISOLATION).only(PARTITION, ONE_WAY),
-                        300),
+                        282),
                 new Control(
                         "a quorum that lacks one voter",
                         QUORUM_LACKS_ONE,
                         () -> SMALL.only(PARTITION, ISOLATION, CRASH, LOSS),
-                        20,
+                        5,
                         true),
                 new Control(
                         "a vote before the voter's own grant ended",
                         GRANT_IS_FORGOTTEN,
                         () -> SMALL,
-                        60,
+                        30,
                         true));
     }
 
-    private static Control of(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, int seeds) {
-        return new Control(mistake, mutant, swarm, seeds, false);
+    private static Control of(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed) {
+        return new Control(mistake, mutant, swarm, seed, false);
     }
 
     private static Swarm slowDisks() {
@@ -277,21 +270,15 @@ class MutantControlsTest {
     @MethodSource({"rules", "mistakes"})
     void isMissed(Control control) throws Exception {
         Mutant.Code<Swarm> swarm = control.swarm();
-        int seeds = control.seeds();
+        String name = "MutantControlsTest: " + control;
+        long stored = control.seed();
         boolean byHarm = control.byHarm();
 
-        Optional<Long> seed =
+        long seed =
                 control.mutant()
-                        .run(
-                                () ->
-                                        RandomControlsTest.firstViolated(
-                                                swarm.get(), seeds, Rules.ALL, byHarm));
+                        .run(() -> FailingSeed.find(name, stored, swarm.get(), Rules.ALL, byHarm));
 
-        assertThat(seed).as("a violation with the mistake").isPresent();
-        assertThat(
-                        RandomControlsTest.trial(seed.orElseThrow(), swarm.get(), Rules.ALL)
-                                .run()
-                                .violation())
+        assertThat(Seed.run(seed, swarm.get()).violation())
                 .as("the same seed without it")
                 .isEmpty();
     }
