@@ -26,6 +26,7 @@ import flip.systems.placement.Draft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,12 +68,16 @@ public final class ClusterKeys implements KeyService {
     private volatile String trouble = "";
 
     public ClusterKeys(Settings settings, ClusterAccess cluster) {
+        this(settings, cluster, KeyExchange.DEFAULT_TIMEOUT);
+    }
+
+    ClusterKeys(Settings settings, ClusterAccess cluster, Duration exchangeTimeout) {
         this.cluster = cluster;
         file = new SideFile(settings.dataDir().resolve("keys"));
         isTrial = settings.isTrial();
         configured = settings.keys().values();
         secrets = configured;
-        exchange = new KeyExchange(settings.self(), cluster, this::secrets);
+        exchange = new KeyExchange(settings.self(), cluster, this::secrets, exchangeTimeout);
     }
 
     /** Reads the keys in {@code data_dir}, if there are any. */

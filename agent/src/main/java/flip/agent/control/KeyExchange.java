@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /** Asks other servers for their secrets, and answers such questions. */
 final class KeyExchange {
     /** Longest wait for all servers. Questions are repeated meanwhile, as packets may be lost. */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration REPEAT = Duration.ofMillis(100);
 
@@ -32,6 +32,7 @@ final class KeyExchange {
 
     private final ServerId self;
     private final ClusterAccess cluster;
+    private final Duration timeout;
     private final Supplier<List<String>> secrets;
 
     /** Answers to each open question, by its nonce. So a recorded answer counts for nothing. */
@@ -40,10 +41,15 @@ final class KeyExchange {
     /** Nonces of the questions that this server has answered, the oldest first. */
     private final Set<Long> answered = new LinkedHashSet<>();
 
-    KeyExchange(ServerId self, ClusterAccess cluster, Supplier<List<String>> secrets) {
+    KeyExchange(
+            ServerId self,
+            ClusterAccess cluster,
+            Supplier<List<String>> secrets,
+            Duration timeout) {
         this.self = self;
         this.cluster = cluster;
         this.secrets = secrets;
+        this.timeout = timeout;
     }
 
     /** Takes a message about keys, and returns the answer. Only on the event loop. */
@@ -77,7 +83,7 @@ final class KeyExchange {
         SecureRandom random = new SecureRandom();
         Map<ServerId, List<String>> answers = new ConcurrentHashMap<>();
         List<Long> nonces = new ArrayList<>();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         try {
             while (true) {
                 answers.put(self, secrets.get());

@@ -53,6 +53,7 @@ public final class OrderDesk {
     private final ClusterKeys keys;
     private final Upkeep upkeep;
     private final Path file;
+    private final Duration arrivalTimeout;
 
     /**
      * Makes the desk.
@@ -60,10 +61,20 @@ public final class OrderDesk {
      * @param file this server's configuration
      */
     public OrderDesk(Path file, ThisHost host, ClusterAccess cluster, ClusterKeys keys) {
+        this(file, host, cluster, keys, ARRIVAL_LIMIT);
+    }
+
+    OrderDesk(
+            Path file,
+            ThisHost host,
+            ClusterAccess cluster,
+            ClusterKeys keys,
+            Duration arrivalTimeout) {
         this.file = file;
         this.host = host;
         this.cluster = cluster;
         this.keys = keys;
+        this.arrivalTimeout = arrivalTimeout;
         proposals = new Proposals(cluster);
         upkeep = new Upkeep(new OwnFile(file, host.settings()), host, cluster, proposals, keys);
     }
@@ -205,7 +216,7 @@ public final class OrderDesk {
         if (request.text("command").startsWith("key ") && !next.revision().keyIds().isEmpty()) {
             return keys.awaitSpread(request, new Agreed(before.view(), next, true));
         }
-        long deadline = System.nanoTime() + ARRIVAL_LIMIT.toNanos();
+        long deadline = System.nanoTime() + arrivalTimeout.toNanos();
         // An earlier change may have begun the moves that these two commands promise.
         boolean all = List.of("drain", "resume").contains(request.text("command"));
         while (!next.revision().isPaused()

@@ -47,6 +47,7 @@ public final class Plugins {
 
     private static final Logger log = LoggerFactory.getLogger("flip.health");
 
+    private final Duration listenerTimeout;
     private final Map<String, Plugin> byName = new TreeMap<>();
     private final Map<String, Executor> listeners = new TreeMap<>();
 
@@ -67,11 +68,13 @@ public final class Plugins {
 
     private record Call(String name, Thread thread, long dueNanos) {}
 
-    private Plugins() {}
+    Plugins(Duration listenerTimeout) {
+        this.listenerTimeout = listenerTimeout;
+    }
 
     /** Loads each jar of a folder, with a class loader of its own. */
     public static Plugins load(Path folder) {
-        Plugins plugins = new Plugins();
+        Plugins plugins = new Plugins(LIMIT);
         for (String name : Objects.requireNonNullElse(folder.toFile().list(), new String[0])) {
             if (name.endsWith(".jar")) {
                 plugins.call(name, LIMIT, () -> in(folder, name))
@@ -161,7 +164,7 @@ public final class Plugins {
         if (!off.containsKey(name)
                 && !isOff(part)
                 && byName.get(name) instanceof Plugin.Listener listener) {
-            call(part, LIMIT, Executors.callable(() -> news.accept(listener), true));
+            call(part, listenerTimeout, Executors.callable(() -> news.accept(listener), true));
         }
     }
 

@@ -17,6 +17,7 @@ import flip.systems.catalog.Catalog;
 import flip.systems.placement.Draft;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,8 @@ final class InstantCluster implements ClusterAccess {
              "cluster": {"system": {"job": {"alive": "up", "down": "down",
                  "data": ["1", {"id": "2", "prefer": "b"}, {"id": "g", "group": ["3", "4"]}]}}}}
             """;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     final Settings settings;
     final ClusterKeys keys;
@@ -67,9 +70,9 @@ final class InstantCluster implements ClusterAccess {
                         false);
         settings = ((ReadResult.Accepted) read).settings();
         document = Draft.first(settings.catalog());
-        keys = new ClusterKeys(settings, this);
+        keys = new ClusterKeys(settings, this, TIMEOUT);
         ThisHost host = new ThisHost(settings, it -> new ScriptFolders.Found.Nothing("none here"));
-        desk = new OrderDesk(file, host, this, keys);
+        desk = new OrderDesk(file, host, this, keys, TIMEOUT);
     }
 
     /** Gives an order. Its fields have apostrophes for quotes. */
@@ -80,7 +83,7 @@ final class InstantCluster implements ClusterAccess {
     /** Has a server keep its present keys, whatever is agreed later. */
     synchronized void keepKeys(ServerId server) {
         List<String> kept = keys.secrets();
-        others.put(server, new KeyExchange(server, this, () -> kept));
+        others.put(server, new KeyExchange(server, this, () -> kept, TIMEOUT));
     }
 
     Agreed now() {
@@ -121,7 +124,7 @@ final class InstantCluster implements ClusterAccess {
 
     @Override
     public synchronized void send(ServerId to, Message.Body body) {
-        others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets))
+        others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets, TIMEOUT))
                 .received(settings.self(), body)
                 .ifPresent(answer -> keys.received(to, answer));
     }

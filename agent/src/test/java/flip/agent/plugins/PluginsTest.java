@@ -61,7 +61,7 @@ class PluginsTest {
     void listenersThatThrowOrHangHoldUpNoOther() {
         CompletableFuture<Void> end = new CompletableFuture<>();
         AtomicInteger heard = new AtomicInteger();
-        Plugins plugins = Plugins.load(folder);
+        Plugins plugins = new Plugins(Duration.ofSeconds(2));
         plugins.add("bad", new Hearing("bad", CompletableFuture.failedFuture(new Error())::join));
         plugins.add("hung", new Hearing("hung", end::join));
         plugins.add("sound", new Hearing("sound", heard::incrementAndGet));

@@ -151,7 +151,7 @@ public final class OneNode {
         String text =
                 """
                 {"version": %d, "id": "a", "key": "a key of sixteen or more", "data_dir": "data",
-                 "servers": {"a": {"ip": "127.0.0.1", "port": %d}}}
+                 "mature": 0, "servers": {"a": {"ip": "127.0.0.1", "port": %d}}}
                 """;
         return settings(text.formatted(version, port));
     }
