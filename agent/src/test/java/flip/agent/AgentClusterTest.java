@@ -22,10 +22,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three agents in this process, with real sockets and disks, and scripts that leave a mark. */
+@Tag("slow")
 class AgentClusterTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
 

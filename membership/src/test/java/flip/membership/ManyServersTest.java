@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clusters of tens and of hundreds of servers. */
@@ -33,6 +34,7 @@ final class ManyServersTest {
 
     /** A view remembers every server that was ever configured, so there is a limit. */
     @Test
+    @Tag("slow")
     void aConfigurationWithTooManyServersForAViewIsRefusedWithAReason() {
         Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);

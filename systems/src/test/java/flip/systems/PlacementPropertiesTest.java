@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * twice, and none moves without need. While at most one server is down, no server has two groups
  * more than another.
  */
+@Tag("slow")
 class PlacementPropertiesTest {
     private static final int[] PRIORITIES = {1, 2, Server.LAST};
     private static final int MOST_SERVERS = 6;

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.Level;
@@ -272,6 +273,7 @@ class ConfigurationFileTest {
     }
 
     @Test
+    @Tag("slow")
     void anyChangeOfTheFileIsAcceptedOrReported() {
         String text = Fixtures.text(Fixtures.resource("config/good/everything.json"));
         String typed = "\"'{}[],:0-9.eE \n\t\\ux\u0001tfn#/";

@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * As many {@code down} runs as docs/reference/configuration.md promises, in the memory of an agent.
  */
+@Tag("slow")
 class ManyRunsTest {
     @Test
     void theMemoryOfAnAgentSufficesForAllReleases(@TempDir Path place) throws Exception {

@@ -14,6 +14,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -58,6 +59,7 @@ class ExcusesTest {
     /** A new configuration gives x to b. Server a has x and a lease, and does not hear of that. */
     @ParameterizedTest
     @MethodSource("troubles")
+    @Tag("slow")
     void nothingIsAnExcuseDuringTheLease(Trouble trouble, NoQuorumPolicy policy, String invariant)
             throws Exception {
         assertThat(MutantControlsTest.ALIVE_BEFORE_RELEASE.run(() -> taken(trouble, policy)))

@@ -8,9 +8,11 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Controls of what voters do that lost their disks. */
+@Tag("slow")
 class LostDiskControlsTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
 

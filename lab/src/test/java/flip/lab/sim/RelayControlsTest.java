@@ -8,9 +8,11 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Controls of R1. A relay that answers from memory keeps a lease alive that is over. */
+@Tag("slow")
 class RelayControlsTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
 

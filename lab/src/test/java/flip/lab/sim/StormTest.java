@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster calms down after each disturbance. `bin/sim --storm` tries thousands. */
+@Tag("slow")
 class StormTest {
     /** Core that repeats a ping although the member has just answered an earlier one. */
     private static final Mutant UNMOVED_BY_ANSWERS =

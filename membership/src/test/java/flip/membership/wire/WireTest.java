@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WireTest {
@@ -104,6 +105,7 @@ class WireTest {
     }
 
     @Test
+    @Tag("slow")
     void aChangedByteIsRefusedOrMakesAMessage() {
         int accepted = 0;
         for (int seed = 0; seed < 60; seed++) {

@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The table "What moves when" of docs/guides/changes.md, each row for a thousand random clusters.
  */
+@Tag("slow")
 class WhatMovesWhenTest {
     private static final int SEEDS = 1_000;
 
