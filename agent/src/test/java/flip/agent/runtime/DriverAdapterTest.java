@@ -32,7 +32,10 @@ class DriverAdapterTest {
 
     @TempDir private Path folder = Path.of("");
     private FakeDriver fake;
-    private long nanos = System.nanoTime();
+
+    /** Ahead of the real clock, so that no lease ends just because the test is slow. */
+    private long nanos = System.nanoTime() + Duration.ofMinutes(10).toNanos();
+
     private Moment lease = Moment.NEVER;
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
 

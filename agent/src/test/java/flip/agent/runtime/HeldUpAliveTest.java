@@ -63,6 +63,8 @@ class HeldUpAliveTest {
                     }
 
                     await().atMost(OneNode.BOUND_SECONDS, SECONDS)
+                            .until(() -> done.toFile().length() > 0);
+                    await().atMost(OneNode.BOUND_SECONDS, SECONDS)
                             .until(() -> last(Files.readAllLines(done)).startsWith("alive"));
                 });
 
