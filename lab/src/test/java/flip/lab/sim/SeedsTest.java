@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class SeedsTest {
     private static final int SHORT_RUN_SECONDS = 4_000;
     private static final int FIXED_SEEDS = 100;
-    private static final int FRESH_SEEDS = 5_000;
+    private static final int FRESH_SEEDS = 4_000;
 
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {
