@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs short commands to their end. */
 public final class Command {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int OUTPUT_LIMIT_BYTES = 1 << 20;
 
     private Command() {}

@@ -23,7 +23,7 @@ class AddressOptionsTest {
     @ValueSource(booleans = {false, true})
     void optionsAndRulesComeAndGoWithTheAddress(boolean driver) {
         ClusterFile file =
-                scene.documented(Timings.DOCUMENTED)
+                scene.documented(Timings.TOLERANT)
                         .with(
                                 "ip",
                                 "{'config': {'interface': 'eth0', 'prefix': 24, 'label': 'dummy:web', 'scope': 'link', 'noprefixroute': true, 'source': true, 'rules': 'table 7, to 198.51.100.0/24 table 300 priority 50'}}");
@@ -51,7 +51,7 @@ class AddressOptionsTest {
 
     @Test
     void anIdleClientOfACrashedServerIsReset() throws IOException {
-        scene.documented(Timings.DOCUMENTED)
+        scene.documented(Timings.TOLERANT)
                 .driver("ip_driver")
                 .with("ip", "{'config': {'interface': 'eth0', 'connections': 'tickle'}}")
                 .json()

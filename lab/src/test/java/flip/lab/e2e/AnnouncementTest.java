@@ -38,7 +38,7 @@ class AnnouncementTest {
         long up = System.nanoTime();
 
         // Without an announcement, a client asks anew after half a minute.
-        assertThat(lab.answers().awaitFrom(ADDRESS, "two", up, Duration.ofSeconds(2))).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "two", up, Duration.ofSeconds(4))).isPresent();
         assertThat(lab.timeline().onSeveral(ADDRESS, 0, System.nanoTime())).isZero();
     }
 

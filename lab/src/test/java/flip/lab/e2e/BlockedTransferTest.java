@@ -26,12 +26,12 @@ class BlockedTransferTest {
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void theServerIsGivenNothingUntilItHasTheConfiguration(String tools) {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }
         scene.agents().startAll();
-        scene.awaitTable(Scene.ALL_UP);
+        scene.awaitAllUp();
 
         Netns cutOff = scene.host("flip1").namespace();
         cutOff.run("nft", FILTER);

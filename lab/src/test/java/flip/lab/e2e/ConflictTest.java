@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,13 +45,11 @@ class ConflictTest {
     /** More than one shows that a server that yielded is as good as before. */
     private static final int TIMES = Integer.getInteger("flip.conflict.times", 2);
 
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
-
     @RegisterExtension private final Scene scene = new Scene();
 
     /** The documented cluster with that tool. */
     private void documented(String tool) {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         if (!tool.equals("scripts")) {
             file.driver(tool);
         }
@@ -73,7 +70,7 @@ class ConflictTest {
                 List.of("flip", "flip1", "flip2", "stranger"),
                 List.of(address),
                 hosts -> {
-                    ClusterFile file = ClusterFile.documented(hosts, Timings.SHORT);
+                    ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
                     file.addresses(address).addProperty("conflict", conflict);
                     return file;
                 });
@@ -185,7 +182,7 @@ class ConflictTest {
             scene.awaitAnswer(FIRST, "flip");
             awaitLine(
                     claimed(FIRST, hardware("flip"), "there is no lease here, so it is released"));
-            scene.assertNothingMovesFor(A_LONG_TIME);
+            scene.assertNothingMoves();
 
             healAgent("flip1");
             awaitDocumented();
@@ -214,7 +211,7 @@ class ConflictTest {
             awaitLine(claimed(FIRST, hardware("flip"), "it is announced again"));
             awaitAnnouncement(sniffer, FIRST, "flip1");
         }
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         healAgent("flip1");
         awaitOwner(FIRST);
@@ -227,7 +224,7 @@ class ConflictTest {
         cutAgentOff("flip1");
         awaitHolders(FIRST, "flip", "flip1");
         awaitLine(claimed(FIRST, hardware("flip"), "nothing is done about it"));
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         healAgent("flip1");
         awaitOwner(FIRST);

@@ -7,7 +7,6 @@ import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -16,8 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A machine that runs with a wrong `data_dir`: a copy of a server's, or one of another cluster. */
 @NeedsNamespaces
 class CopiedDiskTest {
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
-
     @RegisterExtension private final Scene scene = new Scene();
 
     @Test
@@ -26,7 +23,7 @@ class CopiedDiskTest {
                 scene.cluster(
                         List.of("flip", "flip1", "flip2", "copy"),
                         List.of(FIRST, SECOND),
-                        hosts -> ClusterFile.documented(hosts, Timings.SHORT).policy("stop"));
+                        hosts -> ClusterFile.documented(hosts, Timings.TOLERANT).policy("stop"));
         scene.agents().startAll();
         scene.awaitTable(ALL_UP);
         Command.run(
@@ -42,7 +39,7 @@ class CopiedDiskTest {
 
         Pattern named = Pattern.compile(Pattern.quote(copy + " speaks as server flip1, whose"));
         assertThat(scene.agents().agent("flip").awaitLine(named, PATIENCE)).isTrue();
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         scene.crash("flip1");
         scene.awaitTable(Scene.FLIP_HAS_BOTH);
@@ -57,7 +54,7 @@ class CopiedDiskTest {
                 scene.cluster(
                         List.of("flip", "flip1", "flip2", "old"),
                         List.of(FIRST, SECOND),
-                        hosts -> ClusterFile.documented(hosts, Timings.DOCUMENTED));
+                        hosts -> ClusterFile.documented(hosts, Timings.TOLERANT));
         ClusterFile alone = ClusterFile.bare(Timings.SHORT);
         alone.json().addProperty("version", 12);
         alone.server(scene.host("old"), true);
@@ -80,7 +77,7 @@ class CopiedDiskTest {
     /** There it hears what the others send to that server. */
     @Test
     void aCopyAtTheAddressOfAnotherServerIsNotBelievedEither() {
-        ClusterFile file = scene.allUp(Timings.SHORT);
+        ClusterFile file = scene.allUp(Timings.TOLERANT);
         scene.agents().agent("flip1").signal(Netns.KILL);
         scene.awaitStatus("flip", status -> status.stateOf("flip1").equals("down"));
         scene.host("flip1").namespace().ip("address", "flush", "to", FIRST);
@@ -98,6 +95,6 @@ class CopiedDiskTest {
 
         Pattern named = Pattern.compile(" speaks as server flip, whose");
         assertThat(scene.agents().agent("flip2").awaitLine(named, PATIENCE)).isTrue();
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
     }
 }

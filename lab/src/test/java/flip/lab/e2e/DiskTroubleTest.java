@@ -24,7 +24,7 @@ class DiskTroubleTest {
 
     @Test
     void aTruncatedPromiseFileIsToldOfAndTheServerComesBack() throws IOException {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         scene.crash("flip1");
         scene.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
@@ -38,7 +38,7 @@ class DiskTroubleTest {
 
     @Test
     void aFlippedBitInThePromiseFileIsToldOfAndTheServerComesBack() throws IOException {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         scene.crash("flip1");
         scene.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
@@ -53,7 +53,7 @@ class DiskTroubleTest {
 
     @Test
     void aReadOnlyDataDirIsToldOfAndTheOthersServe() {
-        scene.allUpBut("flip1", Timings.SHORT);
+        scene.allUpBut("flip1", Timings.TOLERANT);
 
         Path dir = scene.agents().dataDir("flip1");
         Daemon agent = startOn("mount -t tmpfs -o mode=700,ro lab " + dir);
@@ -66,7 +66,7 @@ class DiskTroubleTest {
 
     @Test
     void aFullDataDirIsToldOfAndTheOthersServe() {
-        scene.allUpBut("flip1", Timings.SHORT);
+        scene.allUpBut("flip1", Timings.TOLERANT);
 
         Path dir = scene.agents().dataDir("flip1");
         Daemon agent =
@@ -86,7 +86,7 @@ class DiskTroubleTest {
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void aServerWhoseDiskIsFullHandsOverWhenItIsStopped(String tools) {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }

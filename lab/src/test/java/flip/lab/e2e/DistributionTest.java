@@ -57,7 +57,7 @@ class DistributionTest {
     }
 
     private static ClusterFile file(Hosts hosts) {
-        ClusterFile file = ClusterFile.bare(Timings.DOCUMENTED);
+        ClusterFile file = ClusterFile.bare(Timings.TOLERANT);
         for (Host host : hosts.servers()) {
             boolean first = List.of("charlie", "echo").contains(host.name());
             file.server(host, true).addProperty("priority", first ? 1 : 2);

@@ -24,7 +24,7 @@ class DoctorTest {
     /** Tried again and again, because a round trip may be late on a busy machine. */
     @Test
     void aHostOnWhichAllWorksFailsInNothing() {
-        scene.allUp(Timings.DOCUMENTED);
+        scene.allUp(Timings.TOLERANT);
 
         await().atMost(PATIENCE).untilAsserted(this::assertReady);
     }
@@ -45,7 +45,7 @@ class DoctorTest {
 
     @Test
     void aFileThatLacksAVoterOfTheClusterIsNamed() {
-        ClusterFile file = scene.allUp(Timings.DOCUMENTED);
+        ClusterFile file = scene.allUp(Timings.TOLERANT);
 
         file.server("flip").addProperty("voter", false);
 
@@ -58,7 +58,7 @@ class DoctorTest {
 
     @Test
     void anInterfaceThatIsNotThereIsNamed() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"eth9\"}"));
 
         assertThat(doctor("flip1", "true", 1))
@@ -70,7 +70,7 @@ class DoctorTest {
 
     @Test
     void anInterfaceThatWouldLoseItsRoutesIsNamed() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"card0\"}"));
         scene.host("flip1").namespace().ip("link", "add", "card0", "type", "bridge");
 
@@ -83,7 +83,7 @@ class DoctorTest {
 
     @Test
     void aPathMtuThatStrangersCanLowerIsNamedUntilItHasALimit() {
-        scene.documented(Timings.SHORT);
+        scene.documented(Timings.TOLERANT);
 
         assertThat(doctor("flip1", "true", 0))
                 .anyMatch(line -> line.matches("warn +path MTU .* 552.*min_pmtu=1280.*"));
@@ -93,7 +93,7 @@ class DoctorTest {
 
     @Test
     void aMachineThatHasAnAddressAlreadyIsNamed() {
-        scene.documented(Timings.SHORT);
+        scene.documented(Timings.TOLERANT);
         Netns other = scene.host("flip2").namespace();
         other.ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
         scene.host("flip1")
@@ -111,7 +111,7 @@ class DoctorTest {
     @ParameterizedTest
     @CsvSource({"flip1, 192.168.0.7, 192.168.0.7", "flip2, fd00::7, fd00:0:0:0:0:0:0:7"})
     void anAddressOnAnotherInterfaceIsNamed(String server, String address, String shown) {
-        scene.documented(Timings.SHORT).addresses(address);
+        scene.documented(Timings.TOLERANT).addresses(address);
         Netns host = scene.host(server).namespace();
         host.ip("address", "add", address, "dev", Host.INTERFACE);
 
@@ -129,7 +129,7 @@ class DoctorTest {
     /** With nft, the kernel accepts the rules. */
     @Test
     void withoutNftThereIsNoKernelLease() {
-        scene.documented(Timings.SHORT)
+        scene.documented(Timings.TOLERANT)
                 .driver("ip_driver")
                 .system("ip")
                 .addProperty("kernel_lease", true);
@@ -144,7 +144,7 @@ class DoctorTest {
     /** Each host uses the first address that it finds, and the order may differ between hosts. */
     @Test
     void aServerWhoseNameHasSeveralAddressesIsNamed() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         file.server("flip").addProperty("ip", "one.example.org");
         file.server("flip2").addProperty("ip", "two.example.org");
         String names =

@@ -22,6 +22,9 @@ final class DriverScene implements AutoCloseable {
     /** Ticks of the kernel's clock, and a client that reads the time before it asks. */
     static final Duration TOLERANCE = Duration.ofMillis(8);
 
+    /** How long the client goes on asking after the end of a lease. */
+    private static final Duration OBSERVATION = Duration.ofMillis(300);
+
     private final Path folder = newFolder();
     private final Laboratory lab =
             Laboratory.open(List.of("one"), List.of(ADDRESS), Duration.ofMillis(5));
@@ -111,13 +114,14 @@ final class DriverScene implements AutoCloseable {
     /** The client gets no answer to a question after that end of a lease. */
     void assertNobodyIsServedAfter(long end) {
         long from = end + TOLERANCE.toNanos();
+        Duration remaining = Duration.ofNanos(Math.max(0, from - System.nanoTime()));
         assertThat(
                         lab.answers()
                                 .await(
                                         ADDRESS,
                                         from,
                                         any -> any.askedAt() > from,
-                                        Duration.ofMillis(800)))
+                                        remaining.plus(OBSERVATION)))
                 .as("an answer to a question after the end of the lease")
                 .isEmpty();
     }

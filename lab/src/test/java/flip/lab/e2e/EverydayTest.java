@@ -21,7 +21,7 @@ class EverydayTest {
     private static final String THIRD = "192.168.0.3";
 
     @RegisterExtension private final Scene scene = new Scene();
-    private ClusterFile file = ClusterFile.bare(Timings.DOCUMENTED);
+    private ClusterFile file = ClusterFile.bare(Timings.TOLERANT);
 
     @BeforeEach
     void start() {
@@ -30,7 +30,7 @@ class EverydayTest {
                 scene.cluster(
                         hosts,
                         List.of(FIRST, SECOND, THIRD),
-                        all -> ClusterFile.documented(all, Timings.DOCUMENTED).policy("stop"));
+                        all -> ClusterFile.documented(all, Timings.TOLERANT).policy("stop"));
         scene.agents().startAll();
         awaitOwners("flip1", "flip", "");
         hosts.forEach(host -> scene.awaitStatus(host, status -> status.problems().isEmpty()));
@@ -62,8 +62,14 @@ class EverydayTest {
         awaitOwners("flip1", "flip", "");
 
         assertThat(flip("move ip " + SECOND + " flip1 --dry-run")).contains("would move to flip1");
-        flip("ban flip1 ip --for 2s");
-        scene.awaitTimeline(it -> it.holders(FIRST).contains("flip"));
+        long banned = System.nanoTime();
+        flip("ban flip1 ip --for 4s");
+        scene.awaitTimeline(
+                it ->
+                        it.since(banned).stream()
+                                .anyMatch(
+                                        change ->
+                                                change.present() && change.host().equals("flip")));
         awaitOwners("flip1", "flip", "");
 
         flip("pause");

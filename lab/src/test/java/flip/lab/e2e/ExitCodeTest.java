@@ -23,16 +23,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ExitCodeTest {
     private static final int HALTED = 2;
     private static final int BROKEN = 70;
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
 
     /** Much longer than flip1 takes to ask. */
-    private static final Duration MATURE = Duration.ofSeconds(6);
+    private static final Duration MATURE = Duration.ofSeconds(10);
 
     @RegisterExtension private final Scene scene = new Scene();
 
     @Test
     void aMachineHaltsWhenAnotherHasComeInUnderItsId() throws IOException {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         scene.crash("flip1");
         scene.awaitTable(FLIP_HAS_BOTH);
         Path disk = scene.agents().dataDir("flip1");
@@ -53,7 +52,7 @@ class ExitCodeTest {
         assertThat(agent.exitCode()).isEqualTo(HALTED);
         assertThat(agent.lines(Says.HALTED)).as("lines of %s", agent.lines()).hasSize(1);
         assertThat(agent.lines()).noneMatch(line -> line.startsWith("\tat "));
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
         scene.awaitTable(FLIP_HAS_BOTH);
 
         Files.move(disk, old);
@@ -69,7 +68,7 @@ class ExitCodeTest {
      */
     @Test
     void aServerThatIsToldOfAnotherViewOfAnEpochSaysSoAndGoesOn() throws IOException {
-        scene.documented(Timings.SHORT).json().addProperty("mature", MATURE.toMillis());
+        scene.documented(Timings.TOLERANT).json().addProperty("mature", MATURE.toMillis());
         scene.agents().startAll();
         scene.awaitAllUp();
         scene.crash("flip2");
@@ -92,7 +91,7 @@ class ExitCodeTest {
 
     @Test
     void aBrokenInvariantEndsTheProcessAndReleaseLowersWhatItHeld() throws IOException {
-        scene.allUp(Timings.SHORT, "freeze");
+        scene.allUp(Timings.TOLERANT, "freeze");
         scene.crash("flip2");
         scene.awaitStatus("flip1", status -> status.stateOf("flip2").equals("down"));
         scene.crash("flip");

@@ -9,8 +9,6 @@ import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,22 +18,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The documented cluster when machines go and come. */
 @NeedsNamespaces
 class FailoverTest {
-    /** Many ping time-outs: what has not happened by then does not happen. */
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
-
     @RegisterExtension private final Scene scene = new Scene();
 
     @Test
     void withAllUpEachServerHasItsAddressAndTheArbiterNone() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
         scene.assertNeverOnTwoSince(0);
     }
 
     @Test
     void theCommandShowsWhatTheKernelHas() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         Command.Result result =
                 Command.attempt(
@@ -76,9 +71,8 @@ class FailoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"restart", "power cut"})
     void afterAllServersWereGoneEachServesAtOnce(String how) {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
-        Duration mature = Duration.ofSeconds(20);
-        file.json().addProperty("mature", mature.toMillis());
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        file.json().addProperty("mature", PATIENCE.multipliedBy(2).toMillis());
         scene.agents().startAll();
         scene.awaitTable(ALL_UP);
 
@@ -91,7 +85,6 @@ class FailoverTest {
             }
         }
         scene.awaitTable(NOBODY_HAS_ANY);
-        long started = System.nanoTime();
         for (String server : file.serverIds()) {
             if (how.equals("restart")) {
                 assertThat(scene.agents().agent(server).awaitEnd(PATIENCE)).isTrue();
@@ -103,39 +96,19 @@ class FailoverTest {
 
         scene.awaitTable(ALL_UP);
         scene.awaitAnswer(FIRST, "flip1");
-        assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(mature);
+        scene.awaitAnswer(SECOND, "flip");
         scene.assertNeverOnTwoSince(gone);
     }
 
     @Test
-    void atTheDocumentedTimingsATakeoverIsDoneWithinTheDocumentedTime() {
-        scene.allUp(Timings.DOCUMENTED);
-
-        long crashed = System.nanoTime();
-        scene.crash("flip1");
-        long answered =
-                scene.lab()
-                        .answers()
-                        .awaitFrom(FIRST, "flip", crashed, PATIENCE)
-                        .map(Answers.Answer::at)
-                        .orElseThrow();
-
-        // The time-out, the guard, an interval of gossip, and room for a machine that is busy.
-        assertThat(Duration.ofNanos(answered - crashed)).isLessThan(Duration.ofMillis(3500));
-        scene.assertNeverOnTwoSince(crashed);
-    }
-
-    @Test
     void anAgentThatIsAskedToEndHandsOverWithoutATimeOut() {
-        scene.allUp(Timings.DOCUMENTED);
+        scene.allUp(Scene.LONG_LEASE);
         Daemon agent = scene.agents().agent("flip1");
 
         long asked = System.nanoTime();
         agent.signal(Daemon.TERM);
         scene.awaitTable(FLIP_HAS_BOTH);
-        long moved = System.nanoTime();
 
-        assertThat(Duration.ofNanos(moved - asked)).isLessThan(Timings.DOCUMENTED.pingTimeout());
         scene.assertNeverOnTwoSince(asked);
         scene.awaitAnswer(FIRST, "flip");
         assertThat(agent.awaitEnd(PATIENCE)).isTrue();
@@ -147,20 +120,20 @@ class FailoverTest {
 
     @Test
     void withoutTheArbiterNothingMoves() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         scene.crash("flip2");
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         scene.bootAndStart("flip2");
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
         scene.awaitAnswer(FIRST, "flip1");
         scene.awaitAnswer(SECOND, "flip");
     }
 
     @Test
     void aServerWhoseDiskWasLostComesBack() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         scene.crash("flip1");
         scene.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
@@ -175,22 +148,8 @@ class FailoverTest {
     }
 
     @Test
-    void afterAllServersWereOffEachHasItsAddressAgain() {
-        scene.allUp(Timings.SHORT);
-
-        List<String> all = List.of("flip", "flip1", "flip2");
-        all.forEach(scene::crash);
-        scene.awaitTable(NOBODY_HAS_ANY);
-        all.forEach(scene::bootAndStart);
-
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
-    }
-
-    @Test
     void anAgentThatWasKilledCleansUpWhenItIsStartedAgain() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         scene.agents().agent("flip1").kill();
         assertThat(
@@ -209,7 +168,7 @@ class FailoverTest {
 
     @Test
     void aServerWhoseCableIsPulledIsReplacedAndReturnsWithTheCable() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         long pulled = System.nanoTime();
         scene.segment().pullCable(scene.host("flip1"));

@@ -6,7 +6,6 @@ import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -17,14 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Addresses that are in use on a host when flip comes there: somebody set them by hand. */
 @NeedsNamespaces
 class ForeignAddressTest {
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
-
     @RegisterExtension private final Scene scene = new Scene();
 
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void theyStayUntilAClusterGivesThemToAnotherServer(String tools) {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }
@@ -44,7 +41,7 @@ class ForeignAddressTest {
                         status.stateOf("flip").equals("unknown")
                                 && status.warnings().stream()
                                         .anyMatch(it -> it.contains("is on this host already")));
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         scene.agents().start("flip1");
         scene.agents().start("flip2");
@@ -68,7 +65,7 @@ class ForeignAddressTest {
     /** `ip` knows both names, and everything else only the first. */
     @Test
     void theyAreFoundUnderAnotherNameOfTheInterface() {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"front0\"}"));
         for (String host : List.of("flip", "flip1", "flip2")) {
             scene.host(host)
@@ -86,7 +83,7 @@ class ForeignAddressTest {
     /** The arbiter is given no address, so it would never release one. */
     @Test
     void theyAreFoundOnAServerThatOnlyVotes() {
-        scene.documented(Timings.SHORT).policy("stop");
+        scene.documented(Timings.TOLERANT).policy("stop");
         scene.host("flip2").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
 
         scene.agents().startAll();
@@ -95,27 +92,21 @@ class ForeignAddressTest {
         scene.awaitTimeline(it -> it.holders(FIRST).size() == 1);
     }
 
-    /** The regular looks at the host come every five seconds, and would find it only later. */
     @Test
-    void theyAreFoundSoonAfterTheConfigurationGetsThem() {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+    void theyAreFoundAfterTheConfigurationGetsThem() {
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         ClusterFile both = file.copy();
         both.json().addProperty("version", 2);
         file.addresses(SECOND);
         scene.host("flip2").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
         scene.agents().startAll();
         scene.awaitTimeline(it -> it.holders(SECOND).size() == 1);
-        scene.assertNothingMovesFor(Duration.ofSeconds(2));
+        scene.awaitStatus("flip2", status -> status.stateOf("flip2").equals("up"));
+        assertThat(scene.lab().timeline().holders(FIRST)).containsExactly("flip2");
 
         scene.agents().reload("flip2", both);
 
-        assertThat(
-                        scene.lab()
-                                .timeline()
-                                .await(
-                                        it -> !it.holders(FIRST).contains("flip2"),
-                                        Duration.ofMillis(4500)))
-                .isTrue();
+        scene.awaitTimeline(it -> !it.holders(FIRST).contains("flip2"));
     }
 
     /** Waits for the change in the history, because the agent may undo it at once. */

@@ -101,7 +101,7 @@ class HealthTest {
 
     @Test
     void aCrashIsFencedEverybodyIsToldAndTheFailbackWaits() {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         String hook =
                 scene.script(
                         "hook",
@@ -137,7 +137,7 @@ class HealthTest {
 
     @Test
     void aDatumWhoseCheckFailsTwiceGoesElsewhere() {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         file.with(
                 "ip",
                 "{'check_interval': 200, 'check': ['/bin/sh', '-c', 'echo gone; [ $FLIP_SERVER = flip ]']}");
@@ -154,7 +154,7 @@ class HealthTest {
 
     @Test
     void aCheckThatPrintsWithoutEndHasFailed() {
-        scene.documented(Timings.DOCUMENTED)
+        scene.documented(Timings.TOLERANT)
                 .with(
                         "ip",
                         "{'health': [{'command': '/usr/bin/yes y', 'timeout': 1000, 'then': 'avoid'}]}");
@@ -167,7 +167,7 @@ class HealthTest {
     /** The first try of the hung check lasts for longer than this test waits. */
     @Test
     void checksThatHangForkOrPrintWithoutEndHoldUpNothingElse() throws IOException {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         Path trouble = scene.agents().folder().resolve("trouble");
         file.with(
                 "ip",
@@ -189,7 +189,7 @@ class HealthTest {
 
     @Test
     void aPluginHoldsDataAndReleaseCleansUpAfterAKilledAgent() throws IOException {
-        scene.documented(Timings.DOCUMENTED).driver("plugin/marks").policy("stop");
+        scene.documented(Timings.TOLERANT).driver("plugin/marks").policy("stop");
         Path folder = scene.agents().folder();
         Files.writeString(folder.resolve("Marks.java"), MARKS.formatted(folder));
         build(
@@ -227,7 +227,7 @@ class HealthTest {
 
     @Test
     void theExamplePluginIsBuiltAsDocumentedAndKeepsDataAway() throws IOException {
-        scene.documented(Timings.DOCUMENTED).with("ip", "{'health': [{'plugin': 'free_space'}]}");
+        scene.documented(Timings.TOLERANT).with("ip", "{'health': [{'plugin': 'free_space'}]}");
         build(
                 Files.readString(Repository.root().resolve("docs/reference/plugins.md"))
                         .split("```(sh)?", 3)[1]);

@@ -22,7 +22,7 @@ class HostNameTest {
     /** The installer of Debian writes such a line. */
     @Test
     void aServerWhoseNameMeansLoopbackHearsTheOthers() {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         for (String server : file.serverIds()) {
             file.server(server).addProperty("ip", server + ".example.org");
         }
@@ -40,7 +40,7 @@ class HostNameTest {
      */
     @Test
     void aServerWithANameSendsFromItsAddressWhateverItsRoutesPrefer() {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         file.serverIds().forEach(id -> file.server(id).addProperty("ip", id + ".example.org"));
         Netns host = scene.host("flip").namespace();
         String second = Hosts.NET + 200;
@@ -70,7 +70,7 @@ class HostNameTest {
 
     @Test
     void aServerThatListensOnAllAddressesSendsFromItsOwnOnceItHasThat() {
-        scene.documented(Timings.SHORT).json().addProperty("bind", "0.0.0.0");
+        scene.documented(Timings.TOLERANT).json().addProperty("bind", "0.0.0.0");
         Netns host = scene.host("flip").namespace();
         String own = scene.host("flip").ip();
         host.ip("address", "del", own + "/24", "dev", Host.INTERFACE);
@@ -85,7 +85,7 @@ class HostNameTest {
 
     @Test
     void aServerThatLosesItsAddressSaysSoAndGoesOnWhenItIsBack() {
-        scene.documented(Timings.SHORT).policy("stop");
+        scene.documented(Timings.TOLERANT).policy("stop");
         scene.agents().startAll();
         scene.awaitTable(ALL_UP);
         Host flip1 = scene.host("flip1");

@@ -44,7 +44,7 @@ class HostileAnswerTest {
 
     @Test
     void aCertificateThatFillsAnyHeapOnlyFailsTheCheck() {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         String check = "[{\"http\": \"https://%s/\"}]".formatted(scene.host("flip2").ip());
         file.system(ClusterFile.SYSTEM).add("health", JsonParser.parseString(check));
         Daemon target =

@@ -62,7 +62,7 @@ class InquiryTest {
         take("b");
 
         assertThat(lab.answers().awaitFrom(ADDRESS, "a", start, PATIENCE)).isPresent();
-        assertThat(lab.timeline().holders(ADDRESS)).containsExactlyInAnyOrder("a", "b");
+        assertThat(lab.timeline().await(it -> it.holders(ADDRESS).size() == 2, PATIENCE)).isTrue();
         assertThat(inquiry.serving().onSeveral(ADDRESS, start, System.nanoTime())).isZero();
     }
 

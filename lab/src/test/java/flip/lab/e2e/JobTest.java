@@ -43,7 +43,7 @@ class JobTest {
     private record Write(boolean accepted, long token, String server, int pid, boolean alone) {}
 
     private ClusterFile job(String script) {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         List.of("alive", "down", "data", "config").forEach(file.system("ip")::remove);
         return file.with(
                 "ip",

@@ -60,7 +60,7 @@ class KeyRotationTest {
     /** Without that file, a restart would bring a retired key of flip.json back. */
     @Test
     void deletedKeysAreStoredAgainWithTheNextView() throws IOException {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         scene.ask("flip", "key", "add");
         Files.delete(keys("flip1"));
 

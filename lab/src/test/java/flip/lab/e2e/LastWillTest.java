@@ -16,7 +16,7 @@ class LastWillTest {
     private static final int PORT = 2200;
     private static final int TIMES = 3;
     private static final Duration A_WHILE = Duration.ofMillis(500);
-    private static final Duration LEASE = Duration.ofMillis(300);
+    private static final Duration LEASE = Duration.ofMillis(1500);
 
     /** "first" and "second" in hexadecimal digits. */
     private static final String FIRST = "6669727374";
@@ -41,11 +41,11 @@ class LastWillTest {
         driver.hangUp();
 
         for (int time = 0; time < TIMES; time++) {
-            Sniffer.Frame frame = nextWill().orElseThrow();
+            Sniffer.Frame frame = nextWill(SpokenDriver.PATIENCE).orElseThrow();
             assertThat(new String(frame.payload(), StandardCharsets.US_ASCII)).isEqualTo("second");
             assertThat(scene.addresses()).isEmpty();
         }
-        assertThat(nextWill()).isEmpty();
+        assertThat(nextWill(A_WHILE)).isEmpty();
         assertThat(driver.exitCode()).isZero();
     }
 
@@ -59,7 +59,7 @@ class LastWillTest {
         driver.hangUp();
 
         assertThat(driver.exitCode()).isZero();
-        assertThat(nextWill()).isEmpty();
+        assertThat(nextWill(A_WHILE)).isEmpty();
         assertThat(scene.addresses()).isEmpty();
     }
 
@@ -83,7 +83,7 @@ class LastWillTest {
         driver.hangUp();
 
         assertThat(driver.exitCode()).isEqualTo(1);
-        assertThat(nextWill()).isEmpty();
+        assertThat(nextWill(A_WHILE)).isEmpty();
         assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
     }
 
@@ -96,7 +96,7 @@ class LastWillTest {
         driver.hangUp();
 
         assertThat(driver.exitCode()).isEqualTo(1);
-        assertThat(nextWill()).isEmpty();
+        assertThat(nextWill(A_WHILE)).isEmpty();
         assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
     }
 
@@ -107,7 +107,7 @@ class LastWillTest {
 
         driver.hangUp();
 
-        assertThat(nextWill()).isPresent();
+        assertThat(nextWill(SpokenDriver.PATIENCE)).isPresent();
         assertThat(scene.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();
     }
@@ -135,14 +135,16 @@ class LastWillTest {
         SpokenDriver driver = scene.driver();
         assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
         long unused = driver.renew("ip", LEASE);
-        long later = driver.renew("other", LEASE.multipliedBy(4));
+        long later = System.nanoTime() + 2 * LEASE.toNanos();
+        unused = driver.renew("other", LEASE.multipliedBy(2));
         assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
         assertThat(driver.ask("alive other 192.168.0.2 " + ON_ETH0)).isEqualTo("ok");
 
         assertThat(driver.next()).isEqualTo("released ip");
         assertThat(driver.next()).isEqualTo("released other");
 
-        assertThat(nextWill().orElseThrow().at()).isGreaterThan(later - 1_000_000);
+        assertThat(nextWill(SpokenDriver.PATIENCE).orElseThrow().at())
+                .isGreaterThan(later - 1_000_000);
         assertThat(scene.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();
     }
@@ -172,7 +174,7 @@ class LastWillTest {
         driver.hangUp();
 
         assertThat(driver.exitCode()).isZero();
-        assertThat(nextWill()).isEmpty();
+        assertThat(nextWill(A_WHILE)).isEmpty();
         assertThat(scene.addresses()).isEmpty();
     }
 
@@ -181,11 +183,11 @@ class LastWillTest {
                 .formatted(scene.lab().hosts().client().ip(), PORT, hex, PORT, PORT);
     }
 
-    private Optional<Sniffer.Frame> nextWill() {
+    private Optional<Sniffer.Frame> nextWill(Duration timeout) {
         return sniffer.await(
                 frame ->
                         frame.targetPort() == PORT
                                 && frame.target().equals(scene.lab().hosts().client().ip()),
-                A_WHILE);
+                timeout);
     }
 }

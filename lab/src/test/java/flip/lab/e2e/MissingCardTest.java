@@ -29,7 +29,8 @@ class MissingCardTest {
     @ValueSource(strings = {"scripts", "driver"})
     void theServerServesEverythingElse(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        scene.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.SHORT, tools));
+        scene.cluster(
+                servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
         servers.forEach(this::addCard);
         scene.agents().startAll();
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
@@ -59,7 +60,7 @@ class MissingCardTest {
                 scene.cluster(
                         servers,
                         List.of(FIRST, SECOND),
-                        hosts -> file(hosts, Timings.DOCUMENTED, tools));
+                        hosts -> file(hosts, Timings.TOLERANT, tools));
         file.json().addProperty("mature", "1 s");
         JsonObject system = file.system(ClusterFile.SYSTEM);
         system.addProperty("retries", 0);
@@ -97,7 +98,8 @@ class MissingCardTest {
     @ValueSource(strings = {"scripts", "driver"})
     void theAddressGoesToAServerWhoseCardHasACarrier(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        scene.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.SHORT, tools));
+        scene.cluster(
+                servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
         servers.forEach(this::addCard);
         scene.agents().startAll();
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
@@ -137,7 +139,7 @@ class MissingCardTest {
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void aSwitchThatRestartsGivesEachAddressBackToItsOwner(String tools) {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }

@@ -18,9 +18,9 @@ class MissingProgramTest {
     /** Its release failed as well, so the address counted as held there, and was on nobody. */
     @Test
     void theServerThatWorksKeepsTheAddresses() {
-        scene.documented(Timings.SHORT).driver("ip_driver").policy("stop");
+        scene.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
         scene.agents().startAll();
-        scene.awaitTable(Scene.ALL_UP);
+        scene.awaitAllUp();
         scene.crash("flip1");
         scene.awaitAnswer(FIRST, "flip");
 

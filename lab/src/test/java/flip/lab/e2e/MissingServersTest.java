@@ -28,7 +28,7 @@ class MissingServersTest {
     /** A stranger can fill the buffer, too, with answers to addresses that nobody has. */
     @Test
     void aSendBufferFullOfTheirPacketsCostsNoLease() {
-        startBesideThem(Timings.SHORT);
+        startBesideThem(Timings.TOLERANT);
         scene.awaitAllUp();
         Netns host = scene.host("flip1").namespace();
 
@@ -36,7 +36,7 @@ class MissingServersTest {
         host.run("sh", "-c", "echo 1000 >/proc/sys/net/ipv4/neigh/eth0/mcast_solicit");
         await().atMost(PATIENCE).until(() -> hasFullSendBuffer(host));
 
-        scene.assertNothingMovesFor(Timings.SHORT.pingTimeout().multipliedBy(8));
+        scene.assertNothingMoves();
         scene.awaitTable(ALL_UP);
     }
 

@@ -67,7 +67,7 @@ class NewAddressTest {
     }
 
     private static ClusterFile file(Hosts hosts, String tools) {
-        ClusterFile file = ClusterFile.documented(hosts, Timings.SHORT).policy("stop");
+        ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }

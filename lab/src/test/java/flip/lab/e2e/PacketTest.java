@@ -21,7 +21,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Packets that no agent sent, or that one sent long ago, are dropped and not answered. */
 @NeedsNamespaces
 class PacketTest {
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
     private static final int LARGEST_DATAGRAM_BYTES = 65_507;
     private static final int FEW = 10;
 
@@ -43,7 +42,7 @@ class PacketTest {
 
     @Test
     void garbageOfAnyLengthIsDroppedAndNotAnswered() throws IOException {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         SplittableRandom random = new SplittableRandom(1);
 
         try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip1"));
@@ -54,7 +53,7 @@ class PacketTest {
                 }
             }
             send(stranger, random, LARGEST_DATAGRAM_BYTES);
-            scene.assertNothingMovesFor(A_LONG_TIME);
+            scene.assertNothingMoves();
 
             String client = scene.lab().hosts().client().ip();
             int port = ((InetSocketAddress) stranger.getLocalAddress()).getPort();
@@ -76,7 +75,7 @@ class PacketTest {
 
     @Test
     void datagramsWithAWrongChecksumAreLimitedLikeOthers() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         Netns stranger = scene.lab().hosts().client().namespace();
 
         stranger.run(
@@ -89,7 +88,7 @@ class PacketTest {
 
     @Test
     void packetsPlayedAgainChangeNothing() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip"))) {
             for (Sniffer.Frame frame : record(sniffer, 20)) {
@@ -99,13 +98,13 @@ class PacketTest {
             }
         }
 
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
         scene.awaitAnswer(SECOND, "flip");
     }
 
     @Test
     void packetsOfADeadServerPlayedAgainDoNotKeepItAlive() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip"))) {
             List<Sniffer.Frame> frames = record(sniffer, 20);
@@ -114,7 +113,7 @@ class PacketTest {
             while (!scene.lab().timeline().holders(FIRST).contains("flip")
                     && System.nanoTime() < until) {
                 frames.forEach(sniffer::replay);
-                scene.lab().timeline().staysAsItIs(Timings.SHORT.gossipInterval().dividedBy(4));
+                scene.lab().timeline().staysAsItIs(Timings.TOLERANT.gossipInterval().dividedBy(4));
             }
         }
 

@@ -8,7 +8,6 @@ import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -17,31 +16,29 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The documented cluster when machines live but do not hear each other. */
 @NeedsNamespaces
 class PartitionTest {
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
-
     @RegisterExtension private final Scene scene = new Scene();
 
     @Test
     void underFreezeNothingMovesInATotalPartition() {
-        scene.allUp(Timings.SHORT, "freeze");
+        scene.allUp(Timings.TOLERANT, "freeze");
 
         scene.segment().partition(scene.lab().hosts().servers());
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
         scene.awaitAnswer(FIRST, "flip1");
         scene.awaitAnswer(SECOND, "flip");
 
         scene.segment().heal();
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
     }
 
     @Test
     void underStopEverythingIsGivenUpWhenNobodyHearsAnybodyAndComesBack() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         long cut = System.nanoTime();
         scene.segment().partition(scene.lab().hosts().servers());
         scene.awaitTable(NOBODY_HAS_ANY);
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         scene.segment().heal();
         scene.awaitTable(ALL_UP);
@@ -52,7 +49,7 @@ class PartitionTest {
 
     @Test
     void underFreezeAnIsolatedOwnerKeepsItsAddressUntilTheHeal() {
-        scene.allUp(Timings.SHORT, "freeze");
+        scene.allUp(Timings.TOLERANT, "freeze");
 
         isolate("flip1");
         assertThat(
@@ -65,7 +62,7 @@ class PartitionTest {
                                         PATIENCE))
                 .as("the others take the address and the owner keeps it")
                 .isTrue();
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         scene.segment().heal();
         scene.awaitTable(ALL_UP);
@@ -91,18 +88,18 @@ class PartitionTest {
 
     @Test
     void whileTwoHearEachOtherOnlyThroughTheArbiterNothingMoves() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         scene.segment().cut(List.of(scene.host("flip")), List.of(scene.host("flip1")));
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         scene.segment().heal();
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
     }
 
     @Test
     void aPausedOwnerIsReplacedAndLetsGoWhenItGoesOn() {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         scene.agents().agent("flip1").signal(Daemon.STOP);
         assertThat(
@@ -124,13 +121,13 @@ class PartitionTest {
      * as before.
      */
     private void assertReplacedUnderStopAndBack(Runnable cut) {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
 
         long since = System.nanoTime();
         cut.run();
         scene.awaitTable(FLIP_HAS_BOTH);
         scene.awaitAnswer(FIRST, "flip");
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
 
         scene.segment().heal();
         scene.awaitTable(ALL_UP);

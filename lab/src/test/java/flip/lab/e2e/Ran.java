@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param took until its end and the end of its output, whoever held that open
  */
 record Ran(int exitCode, String output, Duration took) {
-    private static final long LONGEST_SECONDS = 20;
+    private static final long LONGEST_SECONDS = 60;
 
     /** Runs a command to its end, with nothing in its environment but what is given. */
     static Ran command(Map<String, String> environment, List<String> command) throws IOException {

@@ -22,7 +22,7 @@ class RecoverTest {
 
     @Test
     void theLastVoterGoesOnAndNewDisksJoinIt() throws IOException {
-        scene.allUp(Timings.SHORT);
+        scene.allUp(Timings.TOLERANT);
         String clusterId = clusterId("flip");
         assertThat(scene.agents().recover("flip", "flip1", "flip2"))
                 .as("it is refused while a quorum is there")

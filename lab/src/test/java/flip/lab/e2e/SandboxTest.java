@@ -39,14 +39,14 @@ class SandboxTest {
 
     @Test
     void scriptsMoveAddressesWithTheCapabilitiesOfTheUnit() throws IOException {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
 
         assertHandover(file);
     }
 
     @Test
     void aDriverWithAKernelLeaseMovesAddressesWithTheCapabilitiesOfTheUnit() throws IOException {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).driver("ip_driver");
+        ClusterFile file = scene.documented(Timings.TOLERANT).driver("ip_driver");
         file.system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
 
         assertHandover(file);

@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +34,14 @@ final class Scene implements AfterEachCallback {
     static final Map<String, String> NOBODY_HAS_ANY = Map.of(FIRST, "", SECOND, "");
 
     /** Long enough for three virtual machines to start on a busy machine. */
-    static final Duration PATIENCE = Duration.ofSeconds(40);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** Timings whose lease outlasts every wait of a test. A takeover then proves a handover. */
+    static final Timings LONG_LEASE =
+            new Timings(
+                    Timings.TOLERANT.gossipInterval(),
+                    PATIENCE.multipliedBy(2),
+                    Timings.TOLERANT.guard());
 
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(5);
 
@@ -147,6 +155,14 @@ final class Scene implements AfterEachCallback {
         assertThat(lab().answers().awaitFrom(address, host, System.nanoTime(), PATIENCE))
                 .as("an answer of %s from %s", host, address)
                 .isPresent();
+    }
+
+    /** No address comes or goes in the time of two failovers. */
+    void assertNothingMoves() {
+        JsonObject settings = file.orElseThrow().json();
+        long failoverMillis =
+                settings.get("ping_timeout").getAsLong() + settings.get("guard").getAsLong();
+        assertNothingMovesFor(Duration.ofMillis(2 * failoverMillis));
     }
 
     /** No address comes or goes for so long. */

@@ -90,7 +90,7 @@ class ScriptTroubleTest {
     }
 
     private void startWith(String alive) {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         String up = scene.script("alive", "#!/bin/sh\n" + alive, "rwxr-xr-x");
         String down = scene.script("down", "#!/bin/sh\nexit 0\n", "rwxr-xr-x");
         JsonObject system = file.system(SYSTEM, up, down, DATUM);

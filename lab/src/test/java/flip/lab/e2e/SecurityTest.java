@@ -23,7 +23,7 @@ class SecurityTest {
 
     @Test
     void aCapturedServerRunsNoProgramOnTheOthersEvenAfterTheirRestart() {
-        ClusterFile evil = scene.allUp(Timings.SHORT).copy();
+        ClusterFile evil = scene.allUp(Timings.TOLERANT).copy();
         evil.json().addProperty("version", 1);
         evil.system("evil", "/usr/bin/touch", "/usr/bin/touch", "captured");
         evil.server("flip").getAsJsonArray("systems").add("evil");
@@ -42,7 +42,7 @@ class SecurityTest {
 
     @Test
     void nothingIsAcquiredThatThisHostWouldRefuseToRelease() {
-        ClusterFile next = scene.allUp(Timings.SHORT).copy();
+        ClusterFile next = scene.allUp(Timings.TOLERANT).copy();
         next.json().addProperty("version", 1);
         next.system("more", "ip_up", "/usr/bin/true", "192.168.0.9")
                 .add("config", next.system(ClusterFile.SYSTEM).get("config"));
@@ -83,7 +83,7 @@ class SecurityTest {
 
     @Test
     void noNewClusterFormsWithAWeakKey() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         file.json().addProperty("key", "secret");
         long begun = System.nanoTime();
 
@@ -97,7 +97,7 @@ class SecurityTest {
     /** The stored keys count, and not that of the file. */
     @Test
     void noNewClusterFormsWithAWeakKeyThatWasLeftInDataDir() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
 
         for (String server : file.serverIds()) {
             Path keys = scene.agents().dataDir(server).resolve("keys");
@@ -123,7 +123,7 @@ class SecurityTest {
 
     @Test
     void aFormedClusterStartsWithUnsafeSettingsAndShowsThem() {
-        ClusterFile file = scene.allUp(Timings.SHORT);
+        ClusterFile file = scene.allUp(Timings.TOLERANT);
         file.serverIds().forEach(scene::crash);
         file.json().addProperty("key", "secret");
         Command.run("chmod", "777", scene.agents().dataDir("flip").toString());
@@ -147,7 +147,7 @@ class SecurityTest {
 
     @Test
     void aNewServerRefusesAnOpenDataDirAndFollowsNoLink() throws IOException {
-        scene.documented(Timings.SHORT);
+        scene.documented(Timings.TOLERANT);
         Path victim = Files.writeString(scene.agents().folder().resolve("victim"), "precious");
         Path dataDir = Files.createDirectory(scene.agents().dataDir("flip"));
         Files.createSymbolicLink(dataDir.resolve("trial"), victim);
@@ -161,7 +161,7 @@ class SecurityTest {
 
     @Test
     void anOpenFolderOfTheDefaultSocketIsUnsafe() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         file.json().remove("admin");
         String line =
                 """
@@ -186,7 +186,7 @@ class SecurityTest {
     /** The only port that the kernel would hand out is the agent's own. */
     @Test
     void serversGetSocketsOfTheirOwnOnAHostWithoutAFreePort() {
-        int port = scene.documented(Timings.SHORT).server("flip").get("port").getAsInt();
+        int port = scene.documented(Timings.TOLERANT).server("flip").get("port").getAsInt();
 
         scene.agents()
                 .startAfter(
@@ -202,7 +202,7 @@ class SecurityTest {
 
     @Test
     void linksInTheDataDirOfAFormedClusterLeadNowhere() throws IOException {
-        scene.documented(Timings.SHORT).driver("ip_driver");
+        scene.documented(Timings.TOLERANT).driver("ip_driver");
         scene.agents().startAll();
         scene.awaitAllUp();
         stop("flip");
@@ -221,7 +221,7 @@ class SecurityTest {
 
     @Test
     void aStateFileOfAnotherUserIsRefusedAndAHugeOneIsSetAside() {
-        scene.documented(Timings.SHORT);
+        scene.documented(Timings.TOLERANT);
         Path state = scene.agents().dataDir("flip").resolve("promise");
 
         Daemon refusing =
@@ -243,7 +243,7 @@ class SecurityTest {
 
     @Test
     void thousandsOfReloadsBecomeFew() {
-        scene.documented(Timings.SHORT);
+        scene.documented(Timings.TOLERANT);
         Daemon agent = scene.agents().start("flip");
         awaitLine(agent, "ready;");
 
@@ -259,7 +259,7 @@ class SecurityTest {
 
     @Test
     void anAgentWhoseMemoryFillsUpLeavesNoAddressBehind() {
-        ClusterFile huge = scene.documented(Timings.DOCUMENTED).policy("stop").copy();
+        ClusterFile huge = scene.documented(Timings.TOLERANT).policy("stop").copy();
         scene.agents().start("flip");
         scene.agents().start("flip2");
         Daemon owner = scene.agents().startAfter("flip1", "export FLIP_JAVA_OPTIONS=-Xmx14m");

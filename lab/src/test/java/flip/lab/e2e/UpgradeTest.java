@@ -11,9 +11,9 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ class UpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void onlyAddressesOfTheRestartedServerMove(String tools) throws IOException {
-        ClusterFile file = scene.documented(Timings.DOCUMENTED).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }
@@ -51,22 +51,28 @@ class UpgradeTest {
 
     private void restart(String server, Path version) {
         long asked = System.nanoTime();
+        int votes = votesOnLeaving(server);
         Daemon before = scene.agents().agent(server);
         before.signal(Daemon.TERM);
         assertThat(before.awaitEnd(PATIENCE)).isTrue();
         scene.agents().startAfter(server, "export FLIP_JAR=" + version);
         scene.awaitAllUp();
 
-        long done = System.nanoTime();
+        assertThat(votesOnLeaving(server)).as("a handover, not a timeout").isGreaterThan(votes);
         for (Map.Entry<String, String> each : ALL_UP.entrySet()) {
-            Duration nowhere = scene.lab().timeline().onNone(each.getKey(), asked, done);
-            if (each.getValue().equals(server)) {
-                assertThat(nowhere).isLessThan(Timings.DOCUMENTED.pingTimeout());
-            } else {
+            if (!each.getValue().equals(server)) {
                 assertThat(scene.lab().timeline().since(asked))
                         .noneMatch(change -> change.address().equals(each.getKey()));
             }
         }
+    }
+
+    /** Number of votes that the other servers have logged on a graceful stop of this one. */
+    private int votesOnLeaving(String server) {
+        Pattern leaves = Pattern.compile(server + " leaves, before incarnation");
+        return scene.lab().hosts().others(scene.host(server)).stream()
+                .mapToInt(other -> scene.agents().agent(other.name()).lines(leaves).size())
+                .sum();
     }
 
     private static Path laterVersion(Path jar, Path folder) throws IOException {

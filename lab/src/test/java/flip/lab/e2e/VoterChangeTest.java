@@ -52,7 +52,7 @@ class VoterChangeTest {
     }
 
     private ClusterFile file(Hosts hosts) {
-        ClusterFile file = ClusterFile.bare(Timings.DOCUMENTED);
+        ClusterFile file = ClusterFile.bare(Timings.TOLERANT);
         servers.forEach(id -> file.server(hosts.server(id), true));
         file.addresses(ADDRESSES.toArray(String[]::new));
         return file.driver("ip_driver").policy("stop");

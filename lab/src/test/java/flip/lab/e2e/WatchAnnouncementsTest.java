@@ -53,9 +53,9 @@ class WatchAnnouncementsTest {
         watch.awaitHeard();
         assertThat(announcement(held, A_WHILE)).isEmpty();
 
-        watch.say("renew 20");
+        watch.say("renew " + A_WHILE.toMillis());
         assertThat(announcement(held, SpokenDriver.PATIENCE)).as("leave is there").isPresent();
-        assertThat(announcement(held, A_WHILE)).as("once").isEmpty();
+        assertThat(announcement(held, A_WHILE.multipliedBy(2))).as("once").isEmpty();
 
         watch.say("announce");
         assertThat(watch.next()).isEqualTo("lease");
@@ -116,7 +116,7 @@ class WatchAnnouncementsTest {
         assertThat(Duration.ofNanos(third - first)).isGreaterThan(Duration.ofSeconds(1));
     }
 
-    /** Each pace is held to half of its time: the sniffer may see the first frame late. */
+    /** The time counts from the request, because the sniffer may see the first frame late. */
     @ParameterizedTest
     @CsvSource({"'{}', 190", "'{\"per_second\": 10}', 950"})
     void manyAreAnnouncedAtAPace(String announce, int leastMillis) {
@@ -128,9 +128,12 @@ class WatchAnnouncementsTest {
             holds("192.168.0." + each + "/32");
             watch.say("watch ip 192.168.0." + each + " " + config);
         }
+        watch.awaitHeard();
+        String hardware = Stranger.hardware(one());
+
+        long requested = System.nanoTime();
         watch.say("renew 60000", "announce");
 
-        String hardware = Stranger.hardware(one());
         List<Long> moments = new ArrayList<>();
         while (!all.isEmpty()) {
             Sniffer.Frame next =
@@ -146,7 +149,7 @@ class WatchAnnouncementsTest {
             moments.add(next.at());
         }
 
-        assertThat(Duration.ofNanos(moments.get(19) - moments.get(0)))
+        assertThat(Duration.ofNanos(moments.get(19) - requested))
                 .isGreaterThan(Duration.ofMillis(leastMillis));
     }
 

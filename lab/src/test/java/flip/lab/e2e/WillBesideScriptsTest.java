@@ -44,7 +44,7 @@ class WillBesideScriptsTest {
                 List.of("flip", "flip1", "flip2"),
                 List.of(FIRST, SECOND),
                 hosts -> {
-                    ClusterFile file = ClusterFile.documented(hosts, Timings.SHORT);
+                    ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
                     file.addresses(FIRST);
                     scripted(file, "flip1");
                     return file.driver("ip_driver");
@@ -91,7 +91,7 @@ class WillBesideScriptsTest {
 
     /** Scripts hold an address on {@code other}, which does not vote, and on flip1 without that. */
     private static ClusterFile withAnother(Hosts hosts) {
-        ClusterFile file = ClusterFile.documented(hosts, Timings.SHORT);
+        ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
         JsonObject other = file.server(hosts.server("other"), false);
         other.addProperty("priority", 0);
         other.addProperty("voter", false);

@@ -64,7 +64,7 @@ class WrongAddressTest {
     /** Otherwise the next failover would be the first to show it. */
     @Test
     void aScriptThatNoLongerStartsIsAProblemBeforeItIsNeeded() {
-        ClusterFile file = scene.documented(Timings.SHORT).policy("stop");
+        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
         String down = scene.script("down", "#!/bin/sh\n", "rwxr-xr-x");
         file.system("job", scene.script("up", "#!/bin/sh\n", "rwxr-xr-x"), down, "a");
         file.server("flip1").getAsJsonArray("systems").add("job");
@@ -86,7 +86,7 @@ class WrongAddressTest {
 
     /** No host has an IPv6 address of its own, apart from the one of its link. */
     private static ClusterFile file(Hosts hosts) {
-        ClusterFile file = ClusterFile.documented(hosts, Timings.SHORT).policy("stop");
+        ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT).policy("stop");
         JsonObject config = new JsonObject();
         config.addProperty("interface", Host.INTERFACE);
         file.system("six", "ip_up", "ip_down", SIX).add("config", config);

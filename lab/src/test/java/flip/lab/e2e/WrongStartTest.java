@@ -10,7 +10,6 @@ import com.google.gson.JsonArray;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -19,8 +18,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** An agent that is set up wrongly says so in one clear line and costs the others nothing. */
 @NeedsNamespaces
 class WrongStartTest {
-    private static final Duration A_LONG_TIME = Timings.SHORT.pingTimeout().multipliedBy(8);
-
     /** A trouble that lasts may be told again now and then, but not with every packet. */
     private static final int FEW = 5;
 
@@ -28,7 +25,7 @@ class WrongStartTest {
 
     @Test
     void anAgentWithAnotherKeyIsNotLetIn() {
-        ClusterFile file = scene.allUpBut("flip1", Timings.SHORT);
+        ClusterFile file = scene.allUpBut("flip1", Timings.TOLERANT);
         ClusterFile wrong = file.copy();
         wrong.json().addProperty("key", "the key of another cluster");
 
@@ -36,13 +33,13 @@ class WrongStartTest {
 
         assertThat(agent.awaitLine(Says.WRONG_KEY, PATIENCE)).isTrue();
         assertThat(scene.agents().agent("flip").awaitLine(Says.WRONG_KEY, PATIENCE)).isTrue();
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
         assertThat(scene.agents().agent("flip").lines(Says.WRONG_KEY)).hasSizeLessThan(FEW);
     }
 
     @Test
     void anIdThatIsNotInTheFileEndsTheAgent() {
-        ClusterFile file = scene.allUpBut("flip1", Timings.SHORT);
+        ClusterFile file = scene.allUpBut("flip1", Timings.TOLERANT);
 
         Daemon agent = scene.agents().start("flip1", "flop", file);
 
@@ -52,7 +49,7 @@ class WrongStartTest {
 
     @Test
     void twoAgentsWithOneIdAreToldAndTheDataStayServed() {
-        ClusterFile file = scene.allUpBut("flip2", Timings.SHORT);
+        ClusterFile file = scene.allUpBut("flip2", Timings.TOLERANT);
         ClusterFile elsewhere = file.copy();
         elsewhere.json().addProperty("bind", scene.host("flip2").ip());
 
@@ -70,20 +67,20 @@ class WrongStartTest {
 
     @Test
     void aSecondAgentInOneFolderEndsAndTheFirstGoesOn() {
-        ClusterFile file = scene.allUp(Timings.SHORT);
+        ClusterFile file = scene.allUp(Timings.TOLERANT);
         ClusterFile other = file.copy();
         other.server("flip1").addProperty("port", 2300);
 
         Daemon second = scene.agents().startBeside("flip1", "second", other);
 
         assertEndsSaying(second, Says.DATA_DIR_IN_USE);
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        scene.assertNothingMoves();
         assertThat(scene.agents().agent("flip1").isRunning()).isTrue();
     }
 
     @Test
     void anAgentUnderNohupSaysThatItCannotReload() {
-        scene.documented(Timings.SHORT);
+        scene.documented(Timings.TOLERANT);
         Pattern warning = Pattern.compile("SIGHUP does not reload the file");
 
         Daemon deaf = scene.agents().startAfter("flip", "trap '' HUP");
@@ -96,7 +93,7 @@ class WrongStartTest {
 
     @Test
     void aPortInUseEndsTheAgent() throws IOException {
-        scene.allUpBut("flip1", Timings.SHORT);
+        scene.allUpBut("flip1", Timings.TOLERANT);
         Host host = scene.host("flip1");
         InetSocketAddress taken = new InetSocketAddress(host.ip(), ClusterFile.PORT);
 
@@ -114,7 +111,7 @@ class WrongStartTest {
 
     @Test
     void aScriptThatIsNotThereCostsOnlyItsOwnSystem() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         file.system("job", "no_such_script", harmless(), "job1");
         joinSystem(file, "job");
 
@@ -126,7 +123,7 @@ class WrongStartTest {
 
     @Test
     void aScriptThatMayNotBeRunCostsOnlyItsOwnSystem() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         String script = scene.script("not_executable", "exit 0\n", "rw-r--r--");
         file.system("job", script, harmless(), "job1");
         joinSystem(file, "job");
@@ -139,7 +136,7 @@ class WrongStartTest {
 
     @Test
     void anInterfaceThatIsMissingCostsOnlyItsOwnSystem() {
-        ClusterFile file = scene.documented(Timings.SHORT);
+        ClusterFile file = scene.documented(Timings.TOLERANT);
         file.system("far", "ip_up", "ip_down", "192.168.0.77")
                 .add("config", file.system(ClusterFile.SYSTEM).get("config").deepCopy());
         file.system("far").getAsJsonObject("config").addProperty("interface", "eth9");

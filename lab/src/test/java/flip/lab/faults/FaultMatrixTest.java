@@ -3,6 +3,7 @@ package flip.lab.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.e2e.NeedsNamespaces;
+import flip.lab.e2e.Timings;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @NeedsNamespaces
 class FaultMatrixTest {
+    private static final Scale SCALE =
+            new Scale(Timings.TOLERANT, Scale.QUICK.lossLength(), Scale.WHOLE.noticed());
+
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({
         "agent and driver killed, STOP_DRIVER",
@@ -25,7 +29,7 @@ class FaultMatrixTest {
     })
     void nothingIsOnTwoServersAndAllIsAsItWasInTheEnd(String name, Setup setup) {
         Cell cell =
-                Cells.all(Scale.QUICK).stream()
+                Cells.all(SCALE).stream()
                         .filter(each -> each.name().equals(name))
                         .findFirst()
                         .orElseThrow();
