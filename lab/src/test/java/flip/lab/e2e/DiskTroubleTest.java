@@ -24,7 +24,7 @@ class DiskTroubleTest {
 
     @Test
     void aTruncatedPromiseFileIsToldOfAndTheServerComesBack() throws IOException {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
         scene.crash("flip1");
         scene.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
@@ -38,7 +38,7 @@ class DiskTroubleTest {
 
     @Test
     void aFlippedBitInThePromiseFileIsToldOfAndTheServerComesBack() throws IOException {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
         scene.crash("flip1");
         scene.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
@@ -53,7 +53,8 @@ class DiskTroubleTest {
 
     @Test
     void aReadOnlyDataDirIsToldOfAndTheOthersServe() {
-        scene.allUpBut("flip1", Timings.TOLERANT);
+        scene.useSharedCluster();
+        scene.rebootWithoutAgent("flip1");
 
         Path dir = scene.agents().dataDir("flip1");
         Daemon agent = startOn("mount -t tmpfs -o mode=700,ro lab " + dir);
@@ -66,7 +67,8 @@ class DiskTroubleTest {
 
     @Test
     void aFullDataDirIsToldOfAndTheOthersServe() {
-        scene.allUpBut("flip1", Timings.TOLERANT);
+        scene.useSharedCluster();
+        scene.rebootWithoutAgent("flip1");
 
         Path dir = scene.agents().dataDir("flip1");
         Daemon agent =

@@ -21,16 +21,10 @@ class FailoverTest {
     @RegisterExtension private final Scene scene = new Scene();
 
     @Test
-    void withAllUpEachServerHasItsAddressAndTheArbiterNone() {
+    void withAllUpEachServerKeepsItsAddressAndStatusShowsThat() {
         scene.allUp(Timings.TOLERANT);
-
         scene.assertNothingMoves();
         scene.assertNeverOnTwoSince(0);
-    }
-
-    @Test
-    void theCommandShowsWhatTheKernelHas() {
-        scene.allUp(Timings.TOLERANT);
 
         Command.Result result =
                 Command.attempt(
@@ -54,7 +48,7 @@ class FailoverTest {
     @Test
     @Tag("smoke")
     void theAddressOfAServerThatIsGoneMovesAndReturnsWithIt() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         scene.crash("flip1");
         long gone = System.nanoTime();
@@ -120,7 +114,7 @@ class FailoverTest {
 
     @Test
     void withoutTheArbiterNothingMoves() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         scene.crash("flip2");
         scene.assertNothingMoves();
@@ -133,7 +127,7 @@ class FailoverTest {
 
     @Test
     void aServerWhoseDiskWasLostComesBack() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
         scene.crash("flip1");
         scene.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
@@ -149,7 +143,7 @@ class FailoverTest {
 
     @Test
     void anAgentThatWasKilledCleansUpWhenItIsStartedAgain() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         scene.agents().agent("flip1").kill();
         assertThat(
@@ -168,7 +162,7 @@ class FailoverTest {
 
     @Test
     void aServerWhoseCableIsPulledIsReplacedAndReturnsWithTheCable() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         long pulled = System.nanoTime();
         scene.segment().pullCable(scene.host("flip1"));

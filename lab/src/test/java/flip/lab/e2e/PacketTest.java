@@ -88,7 +88,7 @@ class PacketTest {
 
     @Test
     void packetsPlayedAgainChangeNothing() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip"))) {
             for (Sniffer.Frame frame : record(sniffer, 20)) {
@@ -104,7 +104,7 @@ class PacketTest {
 
     @Test
     void packetsOfADeadServerPlayedAgainDoNotKeepItAlive() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip"))) {
             List<Sniffer.Frame> frames = record(sniffer, 20);

@@ -33,7 +33,7 @@ class PartitionTest {
 
     @Test
     void underStopEverythingIsGivenUpWhenNobodyHearsAnybodyAndComesBack() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         long cut = System.nanoTime();
         scene.segment().partition(scene.lab().hosts().servers());
@@ -88,7 +88,7 @@ class PartitionTest {
 
     @Test
     void whileTwoHearEachOtherOnlyThroughTheArbiterNothingMoves() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         scene.segment().cut(List.of(scene.host("flip")), List.of(scene.host("flip1")));
         scene.assertNothingMoves();
@@ -99,7 +99,7 @@ class PartitionTest {
 
     @Test
     void aPausedOwnerIsReplacedAndLetsGoWhenItGoesOn() {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         scene.agents().agent("flip1").signal(Daemon.STOP);
         assertThat(
@@ -121,7 +121,7 @@ class PartitionTest {
      * as before.
      */
     private void assertReplacedUnderStopAndBack(Runnable cut) {
-        scene.allUp(Timings.TOLERANT);
+        scene.useSharedCluster();
 
         long since = System.nanoTime();
         cut.run();

@@ -19,11 +19,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /** Hosts and agents of one test, with the claims that can be made about them. */
-final class Scene implements AfterEachCallback {
+final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseable {
     static final String FIRST = "192.168.0.1";
     static final String SECOND = "192.168.0.2";
 
@@ -43,7 +48,7 @@ final class Scene implements AfterEachCallback {
                     PATIENCE.multipliedBy(2),
                     Timings.TOLERANT.guard());
 
-    private static final Duration QUESTION_PERIOD = Duration.ofMillis(5);
+    private static final Duration QUESTION_PERIOD = Duration.ofMillis(25);
 
     private static final int MANY = 10;
 
@@ -52,6 +57,11 @@ final class Scene implements AfterEachCallback {
     private Optional<ClusterFile> file = Optional.empty();
     private Set<String> addresses = Set.of();
     private final long openedAt = System.nanoTime();
+
+    /** Store that keeps the shared cluster, and closes it after the last test of the class. */
+    private Optional<Store> classStore = Optional.empty();
+
+    private boolean shared;
 
     /** The hosts of the documented cluster, and its file; no agent runs yet. */
     ClusterFile documented(Timings timings) {
@@ -65,7 +75,7 @@ final class Scene implements AfterEachCallback {
     ClusterFile cluster(
             List<String> servers, List<String> moving, Function<Hosts, ClusterFile> write) {
         // Many addresses are asked less often, so that the client's socket has room.
-        Duration period = QUESTION_PERIOD.multipliedBy(moving.size() < MANY ? 1 : MANY);
+        Duration period = QUESTION_PERIOD.multipliedBy(moving.size() < MANY ? 1 : 2);
         Laboratory opened = Laboratory.open(servers, moving, period);
         lab = Optional.of(opened);
         addresses = new TreeSet<>(moving);
@@ -108,15 +118,40 @@ final class Scene implements AfterEachCallback {
     }
 
     /**
-     * Starts the documented cluster, and takes one server away again. A cluster forms only when all
-     * its voters are there; then the others continue without that one.
+     * Uses the documented cluster that the tests of this class share, with all servers up. A test
+     * may leave agents dead, but must undo any other fault. After a failure, the next test gets a
+     * new cluster.
      */
-    ClusterFile allUpBut(String absent, Timings timings) {
-        ClusterFile file = allUp(timings);
-        crash(absent);
-        awaitTable(absent.equals("flip1") ? FLIP_HAS_BOTH : ALL_UP);
-        host(absent).boot();
-        return file;
+    ClusterFile useSharedCluster() {
+        Scene owner =
+                classStore
+                        .orElseThrow()
+                        .getOrComputeIfAbsent(Scene.class, key -> new Scene(), Scene.class);
+        if (owner.lab.isEmpty()) {
+            owner.documented(Timings.TOLERANT).policy("stop");
+            owner.agents().startAll();
+        }
+        shared = true;
+        lab = owner.lab;
+        agents = owner.agents;
+        file = owner.file;
+        addresses = owner.addresses;
+
+        for (String server : file.orElseThrow().serverIds()) {
+            if (!agents().agent(server).isRunning()) {
+                bootAndStart(server);
+            }
+        }
+        awaitAllUp();
+        ALL_UP.forEach(this::awaitAnswer);
+        return file.orElseThrow().copy();
+    }
+
+    /** Reboots a server of the documented cluster, and leaves its agent dead. */
+    void rebootWithoutAgent(String name) {
+        crash(name);
+        awaitTable(name.equals("flip1") ? FLIP_HAS_BOTH : ALL_UP);
+        host(name).boot();
     }
 
     Laboratory lab() {
@@ -237,9 +272,29 @@ final class Scene implements AfterEachCallback {
     /** Waits until the agent on a host says something of itself. */
     void awaitStatus(String host, Predicate<AgentStatus> wanted) {
         await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> wanted.test(AgentStatus.ask(agents().socket(host))));
+    }
+
+    /** Waits until the agent on one of these hosts has logged such a line. */
+    void awaitLogLine(Pattern line, String... hosts) {
+        await("a line like " + line)
+                .atMost(PATIENCE)
+                .until(
+                        () ->
+                                Stream.of(hosts)
+                                        .anyMatch(
+                                                host ->
+                                                        !agents().agent(host)
+                                                                .lines(line)
+                                                                .isEmpty()));
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext test) {
+        classStore = test.getParent().map(parent -> parent.getStore(Namespace.GLOBAL));
     }
 
     @Override
@@ -249,6 +304,16 @@ final class Scene implements AfterEachCallback {
             lab.ifPresent(each -> System.err.println(each.timeline().tell(openedAt)));
             agents.ifPresent(each -> System.err.println(each.tell()));
         }
+        if (!shared) {
+            close();
+        } else if (test.getExecutionException().isPresent()) {
+            classStore.orElseThrow().remove(Scene.class);
+            close();
+        }
+    }
+
+    @Override
+    public void close() {
         agents.ifPresent(Agents::close);
         lab.ifPresent(Laboratory::close);
     }

@@ -3,7 +3,6 @@ package flip.lab.e2e;
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,11 +26,12 @@ class ScriptTroubleTest {
     @RegisterExtension private final Scene scene = new Scene();
 
     @Test
-    void aScriptThatFailsIsToldOf() {
+    void aScriptThatFailsIsToldOfEvenOnTheArbiter() {
         startWith("echo the disk is on fire >&2\nexit 7\n");
 
         assertSomebodySays(Says.scriptTrouble(SYSTEM, DATUM, "\\b7\\b"));
         assertSomebodySays(Pattern.compile("the disk is on fire"));
+        scene.awaitProblem("flip2", "does not have all of its data");
         assertAddressesAreServed();
     }
 
@@ -43,18 +43,6 @@ class ScriptTroubleTest {
         startWith("readlink /proc/$$/fd/1\nexit 7\n");
 
         assertSomebodySays(Pattern.compile(" /run/flip-scripts-"));
-    }
-
-    /** The arbiter once said that all is healthy. */
-    @Test
-    void everyServerTellsOfADatumThatNobodyHas() {
-        startWith("exit 7\n");
-
-        scene.awaitStatus(
-                "flip2",
-                status ->
-                        status.problems().stream()
-                                .anyMatch(it -> it.contains("does not have all of its data")));
     }
 
     @Test
@@ -112,10 +100,6 @@ class ScriptTroubleTest {
     }
 
     private void assertSomebodySays(Pattern what) {
-        assertThat(
-                        scene.agents().agent("flip1").awaitLine(what, PATIENCE)
-                                || scene.agents().agent("flip").awaitLine(what, PATIENCE))
-                .as("an agent says something like %s", what)
-                .isTrue();
+        scene.awaitLogLine(what, "flip", "flip1");
     }
 }

@@ -25,7 +25,8 @@ class WrongStartTest {
 
     @Test
     void anAgentWithAnotherKeyIsNotLetIn() {
-        ClusterFile file = scene.allUpBut("flip1", Timings.TOLERANT);
+        ClusterFile file = scene.allUp(Timings.TOLERANT);
+        scene.rebootWithoutAgent("flip1");
         ClusterFile wrong = file.copy();
         wrong.json().addProperty("key", "the key of another cluster");
 
@@ -39,7 +40,8 @@ class WrongStartTest {
 
     @Test
     void anIdThatIsNotInTheFileEndsTheAgent() {
-        ClusterFile file = scene.allUpBut("flip1", Timings.TOLERANT);
+        ClusterFile file = scene.useSharedCluster();
+        scene.rebootWithoutAgent("flip1");
 
         Daemon agent = scene.agents().start("flip1", "flop", file);
 
@@ -49,25 +51,21 @@ class WrongStartTest {
 
     @Test
     void twoAgentsWithOneIdAreToldAndTheDataStayServed() {
-        ClusterFile file = scene.allUpBut("flip2", Timings.TOLERANT);
+        ClusterFile file = scene.allUp(Timings.TOLERANT);
+        scene.rebootWithoutAgent("flip2");
         ClusterFile elsewhere = file.copy();
         elsewhere.json().addProperty("bind", scene.host("flip2").ip());
 
         Daemon second = scene.agents().start("flip2", "flip", elsewhere);
 
-        assertThat(
-                        second.awaitLine(Says.SAME_ID, PATIENCE)
-                                || scene.agents().agent("flip").awaitLine(Says.SAME_ID, PATIENCE)
-                                || scene.agents().agent("flip1").awaitLine(Says.SAME_ID, PATIENCE))
-                .as("somebody says that there are two agents with one id")
-                .isTrue();
+        scene.awaitLogLine(Says.SAME_ID, "flip", "flip1", "flip2");
         scene.awaitTable(ALL_UP);
         scene.awaitAnswer(FIRST, "flip1");
     }
 
     @Test
     void aSecondAgentInOneFolderEndsAndTheFirstGoesOn() {
-        ClusterFile file = scene.allUp(Timings.TOLERANT);
+        ClusterFile file = scene.useSharedCluster();
         ClusterFile other = file.copy();
         other.server("flip1").addProperty("port", 2300);
 
@@ -93,7 +91,8 @@ class WrongStartTest {
 
     @Test
     void aPortInUseEndsTheAgent() throws IOException {
-        scene.allUpBut("flip1", Timings.TOLERANT);
+        scene.useSharedCluster();
+        scene.rebootWithoutAgent("flip1");
         Host host = scene.host("flip1");
         InetSocketAddress taken = new InetSocketAddress(host.ip(), ClusterFile.PORT);
 
@@ -110,42 +109,25 @@ class WrongStartTest {
     }
 
     @Test
-    void aScriptThatIsNotThereCostsOnlyItsOwnSystem() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
-        file.system("job", "no_such_script", harmless(), "job1");
-        joinSystem(file, "job");
-
-        scene.agents().startAll();
-
-        scene.awaitTable(ALL_UP);
-        assertSomebodySays(Says.unusableScript("no_such_script"));
-    }
-
-    @Test
-    void aScriptThatMayNotBeRunCostsOnlyItsOwnSystem() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
-        String script = scene.script("not_executable", "exit 0\n", "rw-r--r--");
-        file.system("job", script, harmless(), "job1");
-        joinSystem(file, "job");
-
-        scene.agents().startAll();
-
-        scene.awaitTable(ALL_UP);
-        assertSomebodySays(Says.unusableScript("not_executable"));
-    }
-
-    @Test
-    void anInterfaceThatIsMissingCostsOnlyItsOwnSystem() {
+    void anUnusableScriptOrAMissingInterfaceCostsOnlyItsOwnSystem() {
         ClusterFile file = scene.documented(Timings.TOLERANT);
         file.system("far", "ip_up", "ip_down", "192.168.0.77")
                 .add("config", file.system(ClusterFile.SYSTEM).get("config").deepCopy());
         file.system("far").getAsJsonObject("config").addProperty("interface", "eth9");
-        joinSystem(file, "far");
+        file.system("missing", "no_such_script", harmless(), "job1");
+        file.system(
+                "forbidden",
+                scene.script("not_executable", "exit 0\n", "rw-r--r--"),
+                harmless(),
+                "job2");
+        List.of("far", "missing", "forbidden").forEach(system -> joinSystem(file, system));
 
         scene.agents().startAll();
 
         scene.awaitTable(ALL_UP);
         assertSomebodySays(Says.missingInterface("eth9"));
+        assertSomebodySays(Says.unusableScript("no_such_script"));
+        assertSomebodySays(Says.unusableScript("not_executable"));
     }
 
     private static void joinSystem(ClusterFile file, String system) {
@@ -167,10 +149,6 @@ class WrongStartTest {
     }
 
     private void assertSomebodySays(Pattern what) {
-        assertThat(
-                        scene.agents().agent("flip1").awaitLine(what, PATIENCE)
-                                || scene.agents().agent("flip").awaitLine(what, PATIENCE))
-                .as("an agent says something like %s", what)
-                .isTrue();
+        scene.awaitLogLine(what, "flip", "flip1");
     }
 }
