@@ -11,6 +11,11 @@
   <name>flip lab</name>
   <description>Proves the rest; never shipped.</description>
 
+  <properties>
+    <!-- End-to-end test classes that run at once. Two cores carry this many clusters. -->
+    <e2e.parallelism>3</e2e.parallelism>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.flip</groupId>
@@ -76,6 +81,14 @@
             </goals>
             <configuration>
               <groups>${e2e.groups}</groups>
+              <!-- These tests mostly wait, so classes overlap. Those marked @Isolated run alone, at the end. -->
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
+                <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+                <junit.jupiter.execution.parallel.config.fixed.parallelism>${e2e.parallelism}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${e2e.parallelism}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

@@ -47,8 +47,8 @@ record Owner(long process, long startedTicks) {
         return !startOf(process).equals(Optional.of(startedTicks));
     }
 
-    /** Removes what killed runs left. */
-    static void removeLeftovers() {
+    /** Removes what killed runs left. Two threads must not remove the same namespace. */
+    static synchronized void removeLeftovers() {
         for (Netns namespace : Netns.all()) {
             if (of(namespace).filter(Owner::isGone).isPresent()) {
                 namespace.delete();

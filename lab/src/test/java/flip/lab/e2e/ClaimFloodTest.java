@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A stranger who claims many addresses, each under many hardware addresses. */
 @NeedsNamespaces
+@Isolated("A flood needs a processor to reach its rate.")
 class ClaimFloodTest {
     private static final int ADDRESSES = 500;
 

@@ -22,11 +22,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Effect on neighbours when ip_driver acquires and releases addresses. */
 @NeedsNamespaces
+@Isolated("The driver has only milliseconds to reset connections.")
 class DriverNeighboursTest {
     private static final int PORT = 7000;
 

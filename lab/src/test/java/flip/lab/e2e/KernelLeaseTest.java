@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The kernel serves no address longer than its lease, whatever becomes of the driver. */
 @NeedsNamespaces
+@Isolated("Leases must end within milliseconds.")
 class KernelLeaseTest {
     private static final Duration LEASE = Duration.ofMillis(800);
     private static final Duration LONG = Duration.ofMinutes(1);

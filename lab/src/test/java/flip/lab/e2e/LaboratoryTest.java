@@ -13,9 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Proves the laboratory itself, with addresses moved by hand. */
 @NeedsNamespaces
+@Isolated("Other tests would remove the leftover namespace.")
 class LaboratoryTest {
     private static final String ADDRESS = "192.168.0.1";
     private static final Duration SOON = Duration.ofSeconds(5);

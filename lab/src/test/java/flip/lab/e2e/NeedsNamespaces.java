@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Marks tests that build hosts out of network namespaces; without the means they are skipped. */
 @Tag("e2e")
-@ExtendWith(NeedsNamespaces.Condition.class)
+@ExtendWith({NeedsNamespaces.Condition.class, ClassArchiveExtension.class})
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface NeedsNamespaces {

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,20 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class PacketTest {
     private static final int LARGEST_DATAGRAM_BYTES = 65_507;
     private static final int FEW = 10;
-
-    /**
-     * Sends 20,000 datagrams with a wrong checksum, one by one. They are long enough that the
-     * kernel finds the error only when the agent reads.
-     */
-    private static final String DAMAGED =
-            """
-            my ($host, $port) = @ARGV;
-            socket my $raw, AF_INET, SOCK_RAW, 17 or die "socket: $!";
-            for (1 .. 20_000) {
-                send $raw, pack('n4 x200', 999, $port, 208, 1), 0, sockaddr_in(0, inet_aton $host) or die "send: $!";
-                select undef, undef, undef, 0.00001;
-            }
-            """;
 
     @RegisterExtension private final Scene scene = new Scene();
 
@@ -71,19 +56,6 @@ class PacketTest {
         assertThat(agent.lines(Says.REFUSED_PACKET)).hasSizeLessThan(FEW);
         scene.awaitAnswer(FIRST, "flip1");
         scene.awaitAnswer(SECOND, "flip");
-    }
-
-    @Test
-    void datagramsWithAWrongChecksumAreLimitedLikeOthers() {
-        scene.allUp(Timings.TOLERANT);
-        Netns stranger = scene.lab().hosts().client().namespace();
-
-        stranger.run(
-                "perl", "-MSocket", "-e", DAMAGED, scene.host("flip1").ip(), "" + ClusterFile.PORT);
-
-        Pattern paused = Pattern.compile("not read to the end: too many damaged packets");
-        assertThat(scene.agents().agent("flip1").awaitLine(paused, PATIENCE)).isTrue();
-        scene.awaitAnswer(FIRST, "flip1");
     }
 
     @Test

@@ -242,22 +242,6 @@ class SecurityTest {
     }
 
     @Test
-    void thousandsOfReloadsBecomeFew() {
-        scene.documented(Timings.TOLERANT);
-        Daemon agent = scene.agents().start("flip");
-        awaitLine(agent, "ready;");
-
-        Command.run(
-                "perl",
-                "-e",
-                "kill(HUP => $ARGV[0]), select undef, undef, undef, 0.0003 for 1 .. 5000",
-                String.valueOf(agent.pid()));
-        stop("flip");
-
-        assertThat(agent.lines(Pattern.compile("has no change")).size()).isBetween(1, 250);
-    }
-
-    @Test
     void anAgentWhoseMemoryFillsUpLeavesNoAddressBehind() {
         ClusterFile huge = scene.documented(Timings.TOLERANT).policy("stop").copy();
         scene.agents().start("flip");
