@@ -92,20 +92,36 @@ class HostLookTest {
     void aHostWithoutAddressesGoesOnLooking() {
         Catalog catalog = catalog("ip_driver", "10.0.0.2", "");
         CompletableFuture<HostLook.Found> found = new CompletableFuture<>();
-        DriverRegistry drivers = new DriverRegistry(new ScriptFolders(List.of()), folder);
 
-        try (HostLook look =
-                new HostLook(
-                        A,
-                        OWN,
-                        catalog,
-                        HostLook.now(catalog, A, OWN),
-                        drivers,
-                        tool -> Optional.empty(),
-                        found::complete)) {
+        try (HostLook look = monitor(catalog, found)) {
             look.begin(() -> false);
             assertThat(found).succeedsWithin(Duration.ofSeconds(10));
             assertThat(look.troubles()).isEmpty();
         }
+    }
+
+    /** The regular looks have not begun, so only the new catalog can cause one. */
+    @Test
+    void aNewCatalogDoesNotWaitForTheNextRegularLook() {
+        CompletableFuture<HostLook.Found> found = new CompletableFuture<>();
+
+        try (HostLook look = monitor(catalog("ip_driver", "10.0.0.2", ""), found)) {
+            look.use(catalog("ip_driver", "10.0.0.2", "\"10.0.0.7\""));
+
+            assertThat(found).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(found.join().lacking()).containsOnlyKeys("ip");
+        }
+    }
+
+    private HostLook monitor(Catalog catalog, CompletableFuture<HostLook.Found> found) {
+        DriverRegistry drivers = new DriverRegistry(new ScriptFolders(List.of()), folder);
+        return new HostLook(
+                A,
+                OWN,
+                catalog,
+                HostLook.now(catalog, A, OWN),
+                drivers,
+                tool -> Optional.empty(),
+                found::complete);
     }
 }
