@@ -21,8 +21,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DrivenClusterTest {
     @RegisterExtension private final Scene scene = new Scene();
 
-    private void allUp(Timings timings, String policy) {
-        scene.documented(timings).policy(policy).driver("ip_driver");
+    private void allUp(String policy) {
+        scene.documented(Timings.TOLERANT).policy(policy).driver("ip_driver");
         scene.agents().startAll();
         scene.awaitAllUp();
         scene.awaitAnswer(FIRST, "flip1");
@@ -46,7 +46,7 @@ class DrivenClusterTest {
 
     @Test
     void theAddressOfAServerThatIsGoneMovesAndReturnsWithIt() {
-        allUp(Timings.TOLERANT, "stop");
+        allUp("stop");
 
         long gone = System.nanoTime();
         scene.crash("flip1");
@@ -61,7 +61,8 @@ class DrivenClusterTest {
 
     @Test
     void anAgentThatIsAskedToEndHandsOverAndItsDriverEnds() {
-        allUp(Scene.LONG_LEASE, "stop");
+        allUp("stop");
+        scene.disableLeaseExpiry();
         Daemon agent = scene.agents().agent("flip1");
         long driver = driver("flip1");
 
@@ -77,7 +78,7 @@ class DrivenClusterTest {
 
     @Test
     void underStopWhatAnAgentHoldsThatHangsIsGivenBackWithItsLease() {
-        allUp(Timings.TOLERANT, "stop");
+        allUp("stop");
         Daemon agent = scene.agents().agent("flip1");
 
         long hung = System.nanoTime();
@@ -96,7 +97,7 @@ class DrivenClusterTest {
      */
     @Test
     void underFreezeWhatAnAgentHoldsThatHangsIsGivenBackAndItComesBackWhenItGoesOn() {
-        allUp(Timings.TOLERANT, "freeze");
+        allUp("freeze");
         Daemon agent = scene.agents().agent("flip1");
 
         agent.signal(Daemon.STOP);
@@ -110,7 +111,7 @@ class DrivenClusterTest {
 
     @Test
     void anAgentWhoseDriverIsKilledHasAnotherHoldTheSame() {
-        allUp(Timings.TOLERANT, "stop");
+        allUp("stop");
         Daemon agent = scene.agents().agent("flip1");
         long former = driver("flip1");
         assertThat(agent.awaitLine(Pattern.compile("ip_driver has the last will"), PATIENCE))
@@ -134,7 +135,7 @@ class DrivenClusterTest {
 
     @Test
     void anAgentWhoseDriverStandsStillHasAnotherHoldTheSame() {
-        allUp(Timings.TOLERANT, "stop");
+        allUp("stop");
         long former = driver("flip1");
 
         long stopped = System.nanoTime();
@@ -150,7 +151,7 @@ class DrivenClusterTest {
 
     @Test
     void anAddressThatSomebodyRemovesIsThereAgain() {
-        allUp(Timings.TOLERANT, "stop");
+        allUp("stop");
 
         long removed = removeByHand("flip1", FIRST);
         assertThat(
@@ -168,7 +169,7 @@ class DrivenClusterTest {
 
     @Test
     void addressesOfAKilledAgentAndDriverAreReleased() {
-        allUp(Timings.TOLERANT, "stop");
+        allUp("stop");
         Daemon agent = scene.agents().agent("flip1");
 
         agent.signal(Daemon.STOP);

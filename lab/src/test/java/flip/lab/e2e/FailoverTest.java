@@ -9,6 +9,7 @@ import static flip.lab.e2e.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -65,10 +66,8 @@ class FailoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"restart", "power cut"})
     void afterAllServersWereGoneEachServesAtOnce(String how) {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
-        file.json().addProperty("mature", PATIENCE.multipliedBy(2).toMillis());
-        scene.agents().startAll();
-        scene.awaitTable(ALL_UP);
+        ClusterFile file = scene.allUp(Timings.TOLERANT);
+        scene.reconfigure(Map.of("mature", Scene.NEVER));
 
         long gone = System.nanoTime();
         for (String server : file.serverIds()) {
@@ -96,7 +95,8 @@ class FailoverTest {
 
     @Test
     void anAgentThatIsAskedToEndHandsOverWithoutATimeOut() {
-        scene.allUp(Scene.LONG_LEASE);
+        scene.allUp(Timings.TOLERANT);
+        scene.disableLeaseExpiry();
         Daemon agent = scene.agents().agent("flip1");
 
         long asked = System.nanoTime();

@@ -23,8 +23,10 @@ class KilledAgentTest {
 
     @Test
     void theSuccessorAnswersLongBeforeTheLeaseWouldHaveEnded() {
-        scene.documented(Scene.LONG_LEASE).policy("stop").driver("ip_driver");
+        scene.documented(Timings.TOLERANT).policy("stop").driver("ip_driver");
         scene.agents().startAll();
+        scene.awaitAllUp();
+        scene.disableLeaseExpiry();
         long begun = System.nanoTime();
 
         for (int kill = 0; kill < KILLS; kill++) {

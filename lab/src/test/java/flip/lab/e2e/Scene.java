@@ -41,12 +41,8 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
     /** Long enough for three virtual machines to start on a busy machine. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Timings whose lease outlasts every wait of a test. A takeover then proves a handover. */
-    static final Timings LONG_LEASE =
-            new Timings(
-                    Timings.TOLERANT.gossipInterval(),
-                    PATIENCE.multipliedBy(2),
-                    Timings.TOLERANT.guard());
+    /** A time that outlasts every wait of a test. */
+    static final Duration NEVER = Duration.ofMinutes(5);
 
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(25);
 
@@ -145,6 +141,29 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
         awaitAllUp();
         ALL_UP.forEach(this::awaitAnswer);
         return file.orElseThrow().copy();
+    }
+
+    /**
+     * Lets no lease end during the test, so that a takeover proves a handover. The cluster must be
+     * up, because a new one waits for a whole lease.
+     */
+    void disableLeaseExpiry() {
+        reconfigure(Map.of("ping_timeout", NEVER, "guard", NEVER.dividedBy(4)));
+    }
+
+    /**
+     * Changes durations in the file of the running cluster, and waits until all servers use them.
+     */
+    void reconfigure(Map<String, Duration> durations) {
+        ClusterFile next = file.orElseThrow();
+        JsonObject settings = next.json();
+        long version = settings.has("version") ? settings.get("version").getAsLong() + 1 : 1;
+        settings.addProperty("version", version);
+        durations.forEach((key, value) -> settings.addProperty(key, value.toMillis()));
+        next.serverIds().forEach(server -> agents().reload(server, next));
+        for (String server : next.serverIds()) {
+            awaitStatus(server, status -> status.configurationVersion() == version);
+        }
     }
 
     /** Reboots a server of the documented cluster, and leaves its agent dead. */
