@@ -43,6 +43,8 @@
     <unit.forkCount>1C</unit.forkCount>
     <!-- Most tests end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <unit.jit>${test.jit}</unit.jit>
+    <test.options>-XX:+UseSerialGC -Xmx768m --enable-native-access=ALL-UNNAMED</test.options>
     <!-- The profile "coverage" fills this in. -->
     <jacoco.agent/>
   </properties>
@@ -295,7 +297,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>@{jacoco.agent} ${test.jit} -XX:+UseSerialGC -Xmx768m --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{jacoco.agent} ${test.jit} ${test.options}</argLine>
           <systemPropertyVariables>
             <flip.repository>${maven.multiModuleProjectDirectory}</flip.repository>
           </systemPropertyVariables>
@@ -312,6 +314,7 @@
             <id>default-test</id>
             <configuration>
               <forkCount>${unit.forkCount}</forkCount>
+              <argLine>@{jacoco.agent} ${unit.jit} ${test.options}</argLine>
             </configuration>
           </execution>
         </executions>
@@ -341,7 +344,7 @@
       <properties>
         <groups>long</groups>
         <excludedGroups>e2e</excludedGroups>
-        <test.jit/>
+        <unit.jit/>
       </properties>
     </profile>
     <profile>

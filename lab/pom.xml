@@ -98,6 +98,13 @@
 
   <profiles>
     <profile>
+      <id>all</id>
+      <properties>
+        <!-- Minutes of simulation need the optimizing compiler. -->
+        <unit.jit/>
+      </properties>
+    </profile>
+    <profile>
       <id>coverage</id>
       <build>
         <plugins>

@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Announcements of ip_up to the neighbours, with each tool that can make them. */
+@Tag("slow")
 class AnnounceTest {
     private static final String ON_V0 = "{\"interface\":\"v0\"}";
     private static final List<String> EACH = List.of("10.0.0.9", "2001:db8::9");

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Controls with scenarios, for rules whose absence random runs hardly ever show. The scenario does
  * harm without the rule, and none with it.
  */
+@Tag("slow")
 class MadeControlsTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
     private static final Timing LONG_LEASE = Swarm.timing(100, 6000, 1000, 0, 3);

@@ -50,13 +50,18 @@ class RandomControlsTest {
         return Stream.of(
                 of(Rule.LOOK_AGAIN_AT_ACCEPT, SMALL.always(CRASH, LOSS), 22),
                 of(Rule.WAIT_AFTER_RESTART, LONG_GUARD.only(CRASH, MASS_CRASH, PARTITION), 2),
+                of(Rule.GRANT_NEEDS_ECHO, SMALL.only(ISOLATION, ONE_WAY), 4),
+                of(Rule.LEASE_OUTWEIGHS_RIVAL, SMALL.always(FORGERY), 1),
+                of(Rule.INCARNATION_ENDS_WITH_ITS_DRIVER, SMALL.always(PAUSE, DRIVER_END), 4));
+    }
+
+    /** Controls with more than three servers, which take seconds each. */
+    static Stream<Control> largeControls() {
+        return Stream.of(
                 of(
                         Rule.WAIT_AFTER_GENERATION,
                         LONG_GUARD.sizes(5).always(LOST_DISK, ISOLATION).only(CRASH, PARTITION),
                         3),
-                of(Rule.GRANT_NEEDS_ECHO, SMALL.only(ISOLATION, ONE_WAY), 4),
-                of(Rule.LEASE_OUTWEIGHS_RIVAL, SMALL.always(FORGERY), 1),
-                of(Rule.INCARNATION_ENDS_WITH_ITS_DRIVER, SMALL.always(PAUSE, DRIVER_END), 4),
                 of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 10),
                 of(
                         Rule.CHANGE_ONLY_ON_CHOSEN,
@@ -100,6 +105,13 @@ class RandomControlsTest {
     }
 
     @ParameterizedTest
+    @MethodSource("largeControls")
+    @Tag("slow")
+    void isMissedInALargeCluster(Control control) {
+        violatedWithout(control, false);
+    }
+
+    @ParameterizedTest
     @MethodSource("harms")
     @Tag("slow")
     void isMissedForItsHarm(Control control) {
@@ -108,7 +120,7 @@ class RandomControlsTest {
 
     private static void violatedWithout(Control control, boolean byHarm) {
         Rules without = Rules.without(control.rule());
-        String name = "RandomControlsTest." + (byHarm ? "harms: " : "controls: ") + control;
+        String name = "RandomControlsTest: " + control + (byHarm ? " (harm)" : "");
 
         long seed = FailingSeed.find(name, control.seed(), control.swarm(), without, byHarm);
 

@@ -6,9 +6,11 @@ import flip.membership.Rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same seed gives the same trace. */
+@Tag("slow")
 class RepeatabilityTest {
     private static final Swarm SWARM = Swarm.ALL.chaos(24);
 

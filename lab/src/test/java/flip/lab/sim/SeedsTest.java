@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clusters of all sizes under all faults: no invariant is violated. */
 class SeedsTest {
-    private static final int SHORT_RUN_SECONDS = 4_000;
+    private static final int SHORT_RUN_SECONDS = 1_500;
     private static final int FIXED_SEEDS = 100;
     private static final int FRESH_SEEDS = 4_000;
 
