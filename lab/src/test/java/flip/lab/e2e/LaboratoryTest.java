@@ -169,8 +169,9 @@ class LaboratoryTest {
         return timeline -> timeline.holders(ADDRESS).equals(Set.of(hosts));
     }
 
+    /** Counts IPv4 only, because other hosts send IPv6 multicasts at any time. */
     private static long packetsReceived(Host host) {
-        String file = "/sys/class/net/" + Host.INTERFACE + "/statistics/rx_packets";
-        return Long.parseLong(host.namespace().run("cat", file).trim());
+        String inReceives = "/^Ip: [0-9]/ { print $4 }";
+        return Long.parseLong(host.namespace().run("awk", inReceives, "/proc/net/snmp").trim());
     }
 }
