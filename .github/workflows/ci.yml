@@ -1,0 +1,46 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    env:
+      TIER: ${{ github.event_name == 'schedule' && '--long' || '--all' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          # The last one becomes JAVA_HOME.
+          java-version: |
+            25
+            17
+      # The end-to-end tests need root, and root's flip refuses scripts that another user can change.
+      - name: Copy the sources for root
+        run: sudo cp -R . /srv/flip
+      - name: Test
+        run: sudo env "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64" "PATH=$PATH" /srv/flip/bin/test "$TIER"
+      - name: Keep the reports of tests and coverage
+        if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v5
+        with:
+          name: reports
+          path: |
+            /srv/flip/*/target/surefire-reports
+            /srv/flip/lab/target/site/jacoco-aggregate
