@@ -19,6 +19,7 @@ public final class Daemon {
     public static final int TERM = 15;
     public static final int STOP = 19;
     public static final int CONTINUE = 18;
+
     /** Also resets the signals: under nohup, a program would inherit that SIGHUP is ignored. */
     static final List<String> NEW_SESSION = List.of("setsid", "env", "--default-signal");
 
