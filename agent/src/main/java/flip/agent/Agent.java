@@ -70,7 +70,7 @@ final class Agent {
     static final int BROKEN = 70;
 
     /** Extra time for the end of scripts and drivers, which have limits of their own. */
-    private static final Duration LONGEST_END = Duration.ofSeconds(30);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String ANOTHER_CLUSTER = "this server starts anew in another cluster";
     private static final Logger log = LoggerFactory.getLogger("flip.agent");
@@ -122,11 +122,11 @@ final class Agent {
                         () -> admin.map(AdminServer::socket),
                         () -> halt(BROKEN));
         agentShutdown.orElse(
-                LONGEST_END,
+                EXIT_TIMEOUT,
                 () -> {
                     log.error(
                             "the agent did not end within {} s, perhaps because a disk hangs: {}",
-                            LONGEST_END.toSeconds(),
+                            EXIT_TIMEOUT.toSeconds(),
                             AgentShutdown.HELD);
                     halt(LEFT_AT_ONCE);
                 });

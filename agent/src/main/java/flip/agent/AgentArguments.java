@@ -37,7 +37,7 @@ record AgentArguments(Path config, Optional<String> id) {
         }
         try {
             return Optional.of(
-                    new AgentArguments(Path.of(config.orElse(ConfigurationFile.USUAL)), id));
+                    new AgentArguments(Path.of(config.orElse(ConfigurationFile.DEFAULT_PATH)), id));
         } catch (InvalidPathException e) {
             return Optional.empty();
         }

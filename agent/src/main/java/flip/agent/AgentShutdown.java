@@ -21,13 +21,13 @@ final class AgentShutdown {
     private static final Duration SLACK = Duration.ofSeconds(10);
 
     /** Time between TERM and KILL of a script, with some reserve. */
-    private static final Duration ENDING = Duration.ofSeconds(3);
+    private static final Duration KILL_GRACE = Duration.ofSeconds(3);
 
     /**
      * Signals within this time count as one request, because a process and its group may both get
      * one.
      */
-    private static final Duration SAME_REQUEST = Duration.ofSeconds(1);
+    private static final Duration SIGNAL_DEBOUNCE = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
@@ -122,7 +122,7 @@ final class AgentShutdown {
     }
 
     private void askedAgain() {
-        if (nanoTime.getAsLong() - askedAt >= SAME_REQUEST.toNanos()) {
+        if (nanoTime.getAsLong() - askedAt >= SIGNAL_DEBOUNCE.toNanos()) {
             log.warn("asked again to leave: the agent ends at once, and {}", HELD);
             atOnce.complete(true);
         }
@@ -158,7 +158,7 @@ final class AgentShutdown {
             }
             int data = system.groups().stream().mapToInt(group -> group.data().size()).sum();
             int turns = (data + system.parallel() - 1) / system.parallel();
-            longest = longest.plus(system.timeout().plus(ENDING).multipliedBy(turns));
+            longest = longest.plus(system.timeout().plus(KILL_GRACE).multipliedBy(turns));
         }
         return longest;
     }

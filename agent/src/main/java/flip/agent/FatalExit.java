@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  */
 final class FatalExit implements Consumer<Throwable> {
     /** Time limit for the file. A disk that hangs may be the cause of all this. */
-    private static final Duration DUMP_LIMIT = Duration.ofSeconds(1);
+    private static final Duration DUMP_TIMEOUT = Duration.ofSeconds(1);
 
     /** Most files in the folder, each of at most a megabyte. After that none is written. */
-    static final int MOST_DUMPS = 8;
+    static final int MAX_DUMPS = 8;
 
     private static final String NAME = "broken-%d.dump.gz";
     private static final Logger log = LoggerFactory.getLogger(FatalExit.class);
@@ -58,7 +58,7 @@ final class FatalExit implements Consumer<Throwable> {
             log.error("an invariant is broken, and this agent stops: {}", cause.toString(), cause);
             Thread writer = Threads.create("flip-broken", () -> leave(cause));
             writer.start();
-            writer.join(DUMP_LIMIT.toMillis());
+            writer.join(DUMP_TIMEOUT.toMillis());
             if (writer.isAlive()) {
                 log.error("the latest events are not saved: the disk of {} hangs", folder);
             }
@@ -73,7 +73,7 @@ final class FatalExit implements Consumer<Throwable> {
         try {
             // An error at each start would else fill the disk, which the state file needs.
             Optional<Path> file =
-                    IntStream.rangeClosed(1, MOST_DUMPS)
+                    IntStream.rangeClosed(1, MAX_DUMPS)
                             .mapToObj(number -> folder.resolve(NAME.formatted(number)))
                             .filter(Files::notExists)
                             .findFirst();
@@ -86,7 +86,7 @@ final class FatalExit implements Consumer<Throwable> {
                 log.error(
                         "the latest events are not saved: there are {} such files in {} already;"
                                 + " please report them, then remove them",
-                        MOST_DUMPS,
+                        MAX_DUMPS,
                         folder);
             }
             Optional<Path> ours = socket.get();

@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
  */
 final class HeapWatch {
     /** Part of the heap in use at which the handover begins. */
-    private static final double HAND_OVER = 0.7;
+    private static final double HANDOVER_THRESHOLD = 0.7;
 
     /** Part at which the process ends at once. Java struggles from 0.85 on. */
-    private static final double HALT = 0.8;
+    private static final double HALT_THRESHOLD = 0.8;
 
     /** Waits until the agent has ended, and then runs its arguments. */
-    private static final List<String> AFTERWARDS =
+    private static final List<String> RUN_AFTER_EXIT =
             List.of("/bin/sh", "-c", "read -r _; exec \"$@\"", "sh");
 
     private static final Logger log = LoggerFactory.getLogger(HeapWatch.class);
@@ -39,7 +39,7 @@ final class HeapWatch {
      * @param leave begins the handover
      */
     HeapWatch(List<String> release, Runnable leave) {
-        List<String> command = new ArrayList<>(AFTERWARDS);
+        List<String> command = new ArrayList<>(RUN_AFTER_EXIT);
         command.addAll(release);
         this.release =
                 ProcessLauncher.helper(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
@@ -53,9 +53,9 @@ final class HeapWatch {
 
     private void watch() {
         try {
-            awaitUse(HAND_OVER);
+            awaitUse(HANDOVER_THRESHOLD);
             handOver();
-            awaitUse(HALT);
+            awaitUse(HALT_THRESHOLD);
             Runtime.getRuntime().halt(Agent.LEFT_AT_ONCE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -68,7 +68,7 @@ class FatalExitTest {
         Path socket = Files.createFile(folder.resolve("flip.sock"));
         Path data = Files.createDirectory(folder.resolve("data"));
         Files.createFile(data.resolve("promise"));
-        for (int i = 1; i < FatalExit.MOST_DUMPS; i++) {
+        for (int i = 1; i < FatalExit.MAX_DUMPS; i++) {
             Files.createFile(data.resolve("broken-" + i + ".dump.gz"));
         }
 
@@ -79,7 +79,7 @@ class FatalExitTest {
 
         assertThat(halted).isDone();
         assertThat(socket).doesNotExist();
-        assertThat(data.toFile().list()).hasSize(1 + FatalExit.MOST_DUMPS);
+        assertThat(data.toFile().list()).hasSize(1 + FatalExit.MAX_DUMPS);
     }
 
     private FatalExit breakage(Path data, FatalExit.Dump dump, Optional<Path> socket) {

@@ -20,10 +20,10 @@ import java.util.Optional;
  */
 final class ConfigExchange {
     /** Shortest life of a candidate. A long text needs time to travel, and to be read. */
-    private static final Duration SHORTEST_CANDIDACY = Duration.ofSeconds(2);
+    private static final Duration MIN_CANDIDACY = Duration.ofSeconds(2);
 
     /** Candidacies that a proposal may take. The first may be lost to a rival. */
-    private static final int TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private record Proposal(ClusterConfig configuration, long base, Moment until) {}
 
@@ -37,7 +37,7 @@ final class ConfigExchange {
     }
 
     private Duration candidacy() {
-        return Comparators.max(SHORTEST_CANDIDACY, self.timing().longestBinding());
+        return Comparators.max(MIN_CANDIDACY, self.timing().longestBinding());
     }
 
     /** Reason why a configuration is refused at once; empty when it would be proposed. */
@@ -52,7 +52,7 @@ final class ConfigExchange {
         if (!known.hasRoomFor(next.roster())) {
             return Optional.of(
                     "more than "
-                            + View.MOST_SERVERS
+                            + View.MAX_SERVERS
                             + " servers would have been configured since the cluster was formed; give new servers"
                             + " the ids of servers that are gone");
         }
@@ -97,7 +97,7 @@ final class ConfigExchange {
         } else if (base != self.knownView().configVersion().version() || next.version() <= base) {
             tell(next, Outcome.OVERTAKEN, "", effects);
         } else {
-            Moment until = now.plus(candidacy().multipliedBy(TRIES));
+            Moment until = now.plus(candidacy().multipliedBy(MAX_ATTEMPTS));
             pending = Optional.of(new Proposal(next, base, until));
         }
     }

@@ -69,7 +69,7 @@ final class DueChanges {
         List<Change> changes = new ArrayList<>();
         List<Change> generations = new ArrayList<>();
         for (Map.Entry<ServerId, ServerState> entry : known.serverStates().entrySet()) {
-            if (changes.size() == Message.Prepare.MOST_CHANGES) {
+            if (changes.size() == Message.Prepare.MAX_CHANGES) {
                 break;
             }
             ServerState serverState = entry.getValue();
@@ -92,7 +92,7 @@ final class DueChanges {
                 .forEach(id -> seating(now, id).ifPresent(generations::add));
         changes.addAll(generations);
         return ImmutableList.copyOf(
-                changes.subList(0, Math.min(changes.size(), Message.Prepare.MOST_CHANGES)));
+                changes.subList(0, Math.min(changes.size(), Message.Prepare.MAX_CHANGES)));
     }
 
     /**
@@ -108,7 +108,7 @@ final class DueChanges {
         List<Change> changes = new ArrayList<>();
         for (Map.Entry<ServerId, ServerState> entry : self.knownView().serverStates().entrySet()) {
             ServerState serverState = entry.getValue();
-            if (changes.size() < Message.Prepare.MOST_CHANGES
+            if (changes.size() < Message.Prepare.MAX_CHANGES
                     && isAboutToLeave(now, entry.getKey(), serverState)) {
                 changes.add(new Change.Out(entry.getKey(), serverState.incarnation().next()));
             }
@@ -183,7 +183,7 @@ final class DueChanges {
             changes.add(new Change.Include(exclusion));
         }
         for (Exclusion exclusion : self.exclusionRequests().missingIn(known)) {
-            if (known.exclusions().size() < View.MOST_EXCLUSIONS
+            if (known.exclusions().size() < View.MAX_EXCLUSIONS
                     && isUpOrComing(exclusion.server(), known, changes)) {
                 changes.add(new Change.Exclude(exclusion));
             }

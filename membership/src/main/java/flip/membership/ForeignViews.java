@@ -16,7 +16,7 @@ final class ForeignViews {
      * Most foreign clusters. More cannot come of operators' mistakes. The oldest entry is dropped,
      * and asked for again.
      */
-    private static final int MOST = 4;
+    private static final int MAX_CLUSTERS = 4;
 
     private final LocalServer self;
     private final Map<Long, View> received = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ final class ForeignViews {
         if (before == null || before.epoch() < view.epoch()) {
             received.put(view.clusterId(), view);
         }
-        if (received.size() > MOST) {
+        if (received.size() > MAX_CLUSTERS) {
             received.remove(received.keySet().iterator().next());
         }
     }

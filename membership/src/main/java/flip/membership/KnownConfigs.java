@@ -25,7 +25,7 @@ final class KnownConfigs {
      * Most refused versions. Of more the oldest is forgotten; it would be asked for, and refused,
      * once more.
      */
-    private static final int MOST_REFUSED = 8;
+    private static final int MAX_REFUSED = 8;
 
     /** Of two candidates, all servers prefer the same one. */
     private static final Comparator<ConfigVersion> PREFERENCE =
@@ -168,7 +168,7 @@ final class KnownConfigs {
     /** Notes that this server cannot use a version. That holds until the process ends. */
     void refused(ConfigVersion configVersion) {
         refused.add(configVersion);
-        if (refused.size() > MOST_REFUSED) {
+        if (refused.size() > MAX_REFUSED) {
             refused.remove(refused.iterator().next());
         }
     }

@@ -14,7 +14,7 @@ final class Member {
      * Most identities: the present one, the former one, and two that a misconfigured machine may
      * bring.
      */
-    private static final int MOST_IDENTITIES = 4;
+    private static final int MAX_IDENTITIES = 4;
 
     private final ServerId id;
     private final TreeMap<Long, MemberIdentity> memberIdentities = new TreeMap<>();
@@ -68,7 +68,7 @@ final class Member {
         if (found == null) {
             // Recorded messages of many identities get no more answers than those of a few.
             Throttle lateAnswers =
-                    memberIdentities.size() == MOST_IDENTITIES
+                    memberIdentities.size() == MAX_IDENTITIES
                             ? forgetOldest().lateAnswers()
                             : new Throttle();
             found = new MemberIdentity(identity, lateAnswers, forgottenEcho);

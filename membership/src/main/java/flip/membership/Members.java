@@ -43,7 +43,7 @@ final class Members {
      * they have room only up to the number of servers that a view can have.
      */
     void addUnlisted(ServerId id) {
-        if (members.size() < View.MOST_SERVERS) {
+        if (members.size() < View.MAX_SERVERS) {
             add(List.of(id));
         }
     }

@@ -26,16 +26,16 @@ final class Prober {
     private static final int RELAYS = 3;
 
     /** Most pings through relays in one period. Each of them makes four messages. */
-    private static final int MOST_RELAYED = 12;
+    private static final int MAX_RELAYED = 12;
 
     /** Most servers that ping in step. More would send bursts. */
-    private static final int MOST_IN_STEP = 5;
+    private static final int MAX_ALIGNED_SERVERS = 5;
 
     /** Periods after which this server falls into step again. */
     private static final int STEP_PERIODS = 20;
 
     /** A period that began so lately is in step. */
-    private static final Duration IN_STEP = Duration.ofMillis(2);
+    private static final Duration ALIGNMENT_TOLERANCE = Duration.ofMillis(2);
 
     private final LocalServer self;
     private final MessageBuilder messageBuilder;
@@ -62,7 +62,7 @@ final class Prober {
         this.messageBuilder = messageBuilder;
         nextPeriodAt = now;
         // Servers that start together do not all ping the same ones.
-        turn = self.random().nextInt(Roster.MOST);
+        turn = self.random().nextInt(Roster.MAX_SERVERS);
     }
 
     /**
@@ -73,11 +73,11 @@ final class Prober {
         View known = self.knownView();
         if (periodsSinceStep >= STEP_PERIODS
                 && known.isFormed()
-                && known.serverStates().size() <= MOST_IN_STEP
+                && known.serverStates().size() <= MAX_ALIGNED_SERVERS
                 && known.serverStates().ofVoters().keySet().iterator().next().equals(pinging)) {
             periodsSinceStep = 0;
             Duration elapsed = self.timing().gossipInterval().minus(nextPeriodAt.since(now));
-            if (elapsed.compareTo(IN_STEP) > 0) {
+            if (elapsed.compareTo(ALIGNMENT_TOLERANCE) > 0) {
                 nextPeriodAt = Moment.earlier(nextPeriodAt, now);
             }
         }
@@ -217,7 +217,7 @@ final class Prober {
     private void pingThroughRelays(Moment now, Member target, Effects effects) {
         int left = RELAYS;
         // Members that never answer must not use up the pings of one that answers through relays.
-        int most = MOST_RELAYED + (target.isDetour(now, Duration.ZERO) ? RELAYS : 0);
+        int most = MAX_RELAYED + (target.isDetour(now, Duration.ZERO) ? RELAYS : 0);
         List<Member> relays = new ArrayList<>(self.members().all());
         Collections.rotate(relays, self.random().nextInt(relays.size()));
         for (Member relay : relays) {

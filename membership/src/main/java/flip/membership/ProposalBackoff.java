@@ -21,7 +21,7 @@ final class ProposalBackoff {
      * Most doublings of the pause after rounds that others disturbed, or that too few voters
      * answered.
      */
-    private static final int MOST_DOUBLINGS = 3;
+    private static final int MAX_DOUBLINGS = 3;
 
     private final LocalServer self;
     private final Map<Change, Pause> pauses = new LinkedHashMap<>();
@@ -66,7 +66,7 @@ final class ProposalBackoff {
      *     because each round costs every voter a write.
      */
     void failed(Moment now, List<Change> changes, boolean inVain) {
-        Duration usual = step().multipliedBy(1L << MOST_DOUBLINGS).dividedBy(2);
+        Duration usual = step().multipliedBy(1L << MAX_DOUBLINGS).dividedBy(2);
         Duration longest = inVain ? self.longestBinding().multipliedBy(2) : usual;
         for (Change change : changes) {
             pauses.put(change, next(now, pauses.getOrDefault(change, NONE), longest));

@@ -311,14 +311,14 @@ final class Proposer {
         if (ripe.get().isAfter(askedAt)) {
             // A voter that has replied has nothing new to say before that. The others are asked as
             // usual.
-            Moment due = Moment.later(ripe.get(), askedAt.plus(LEAST));
+            Moment due = Moment.later(ripe.get(), askedAt.plus(MIN_RETRY_DELAY));
             againAt = allAnswered(now) ? due : Moment.earlier(againAt, due);
         }
         wakeAt = againAt;
     }
 
     /** Shortest pause before a question is repeated, whatever the reply said. */
-    private static final Duration LEAST = Duration.ofMillis(1);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(1);
 
     private void propose(Moment now, View view, Effects effects) {
         phase = Phase.ACCEPTING;

@@ -77,10 +77,10 @@ final class RecoveryProtocol {
         if (!file().roster().voters().contains(self.id())) {
             return Optional.of(self.id() + " is no voter; run the command on a voter");
         }
-        if (formerClusterIds().size() > RecoveryHistory.MOST_RECOVERIES) {
+        if (formerClusterIds().size() > RecoveryHistory.MAX_RECOVERIES) {
             return Optional.of(
                     "this cluster was recovered "
-                            + RecoveryHistory.MOST_RECOVERIES
+                            + RecoveryHistory.MAX_RECOVERIES
                             + " times; stop all agents, remove their state files, and start them");
         }
         return objection(now, new RecoveryOrder(lost, formerClusterIds(), 0, Duration.ZERO))
@@ -281,7 +281,7 @@ final class RecoveryProtocol {
         PersistentState persistentState = self.stateTracker().current();
         return persistentState.knownView().isFormed()
                 ? Math.max(persistentState.knownView().epoch(), persistentState.accepted().epoch())
-                        + RecoveryOrder.LEAP
+                        + RecoveryOrder.EPOCH_GAP
                 : persistentState.recovery().epoch();
     }
 

@@ -13,14 +13,14 @@ final class SequenceNumbers {
      * Most remembered messages. With 250 servers, each sends about 500 messages in an interval. So
      * this covers sixteen intervals, while L is rarely more than three.
      */
-    private static final int REMEMBERED = 8192;
+    private static final int HISTORY_SIZE = 8192;
 
     /** Fewest numbers that are left out after a jump of the clock: those of many hours. */
-    private static final long SKIPPED = 1L << 24;
+    private static final long MIN_SKIPPED = 1L << 24;
 
     private final long first;
-    private final long[] sentAt = new long[REMEMBERED];
-    private final ServerId[] sentTo = new ServerId[REMEMBERED];
+    private final long[] sentAt = new long[HISTORY_SIZE];
+    private final ServerId[] sentTo = new ServerId[HISTORY_SIZE];
     private long next;
     private long datedFrom;
 
@@ -33,7 +33,7 @@ final class SequenceNumbers {
 
     /** Returns the number for a message that is sent now. */
     long next(Moment now, ServerId to) {
-        int place = (int) (next % REMEMBERED);
+        int place = (int) (next % HISTORY_SIZE);
         sentAt[place] = now.nanos();
         sentTo[place] = to;
         return next++;
@@ -51,7 +51,7 @@ final class SequenceNumbers {
     boolean wasSent(long sequenceNumber, ServerId to) {
         return isOfThisProcess(sequenceNumber)
                 && (!isRemembered(sequenceNumber)
-                        || to.equals(sentTo[(int) (sequenceNumber % REMEMBERED)]));
+                        || to.equals(sentTo[(int) (sequenceNumber % HISTORY_SIZE)]));
     }
 
     private boolean isOfThisProcess(long sequenceNumber) {
@@ -59,7 +59,7 @@ final class SequenceNumbers {
     }
 
     private boolean isRemembered(long sequenceNumber) {
-        return next - sequenceNumber <= REMEMBERED;
+        return next - sequenceNumber <= HISTORY_SIZE;
     }
 
     /**
@@ -74,7 +74,7 @@ final class SequenceNumbers {
     void clockJumped(Moment now, long limit) {
         next +=
                 Math.min(
-                        SKIPPED + Math.floorMod(now.nanos(), SKIPPED),
+                        MIN_SKIPPED + Math.floorMod(now.nanos(), MIN_SKIPPED),
                         Math.max(0, limit - next) / 4);
         datedFrom = next;
     }
@@ -87,7 +87,7 @@ final class SequenceNumbers {
         return isOfThisProcess(sequenceNumber)
                         && sequenceNumber >= datedFrom
                         && isRemembered(sequenceNumber)
-                ? new Moment(sentAt[(int) (sequenceNumber % REMEMBERED)])
+                ? new Moment(sentAt[(int) (sequenceNumber % HISTORY_SIZE)])
                 : Moment.NEVER;
     }
 }

@@ -25,7 +25,7 @@ final class StateTracker {
      * a restored backup, must not use the same numbers: recorded acks would grant a lease (I10).
      * The numbers last for 50 million starts.
      */
-    private static final long MOST_SKIPPED = 1L << 38;
+    private static final long MAX_SKIPPED = 1L << 38;
 
     private final ArrayDeque<Effect.Persist> pending = new ArrayDeque<>();
     private PersistentState current;
@@ -58,7 +58,7 @@ final class StateTracker {
                 state ->
                         stateTracker.sequenceLimit(
                                 state.sequenceLimit()
-                                        + random.nextLong(MOST_SKIPPED)
+                                        + random.nextLong(MAX_SKIPPED)
                                         + SEQUENCE_BLOCK));
         return stateTracker;
     }

@@ -131,7 +131,7 @@ final class ViewBuilder {
                     .isPresent();
         } else if (change instanceof Change.Exclude exclude) {
             return isUp(exclude.exclusion())
-                    && kept().size() < View.MOST_EXCLUSIONS
+                    && kept().size() < View.MAX_EXCLUSIONS
                     && exclusions.add(exclude.exclusion());
         }
         return change instanceof Change.Include include && exclusions.remove(include.exclusion());

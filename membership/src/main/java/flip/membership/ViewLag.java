@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class ViewLag {
     /** Time for which a stalled disk has no consequence. L + g counts where that is more. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration LAG_TIMEOUT = Duration.ofSeconds(10);
 
     private final LocalServer self;
 
@@ -39,7 +39,7 @@ final class ViewLag {
             since = Optional.of(now);
         }
         durable = reached;
-        Duration patience = Comparators.max(PATIENCE, self.longestBinding());
+        Duration patience = Comparators.max(LAG_TIMEOUT, self.longestBinding());
         View known = self.knownView();
         isTooOld =
                 since.filter(from -> now.since(from).compareTo(patience) > 0).isPresent()

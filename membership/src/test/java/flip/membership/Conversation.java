@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 final class Conversation {
     private static final Duration DELAY = Duration.ofNanos(300_000);
     private static final Duration DISK = Duration.ofMillis(1);
-    private static final int MOST_STEPS_AT_ONCE = 1000;
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+    private static final int MAX_STEPS_AT_ONCE = 1000;
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final ClusterConfig configuration;
     private final Rules rules;
@@ -287,7 +287,7 @@ final class Conversation {
 
     /** Runs until the condition holds. It is checked after each step. */
     Conversation runUntil(BooleanSupplier condition) {
-        Moment end = now.plus(LONGEST_WAIT);
+        Moment end = now.plus(MAX_WAIT);
         while (!condition.getAsBoolean()) {
             if (!now.isBefore(end)) {
                 throw new AssertionError("not within 10 s:\n" + String.join("\n", notices));
@@ -313,7 +313,7 @@ final class Conversation {
         }
         violations.look(now, running);
         stepsWithoutTime = now.isAfter(before) ? 0 : stepsWithoutTime + 1;
-        if (stepsWithoutTime > MOST_STEPS_AT_ONCE) {
+        if (stepsWithoutTime > MAX_STEPS_AT_ONCE) {
             throw new AssertionError("time stands still:\n" + String.join("\n", notices));
         }
     }

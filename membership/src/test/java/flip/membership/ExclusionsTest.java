@@ -85,11 +85,11 @@ final class ExclusionsTest {
     @Test
     void exclusionsOfServersThatNeverComeBackTakeNoRoom() {
         String[] all =
-                IntStream.range(0, View.MOST_EXCLUSIONS)
+                IntStream.range(0, View.MAX_EXCLUSIONS)
                         .mapToObj(String::valueOf)
                         .toArray(String[]::new);
         cluster.excluding("c", "ip", all);
-        cluster.runUntil(() -> exclusions().size() == View.MOST_EXCLUSIONS);
+        cluster.runUntil(() -> exclusions().size() == View.MAX_EXCLUSIONS);
         cluster.crash("c").runUntil(() -> cluster.view("a").endsWith("c down"));
 
         cluster.excluding("b", "ip", "1");

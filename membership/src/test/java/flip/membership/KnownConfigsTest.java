@@ -102,7 +102,7 @@ class KnownConfigsTest {
 
     @Test
     void aDocumentThatFitsNoFrameIsRefused() {
-        String text = "€".repeat(ClusterConfig.LONGEST / 3 + 1);
+        String text = "€".repeat(ClusterConfig.MAX_BYTES / 3 + 1);
 
         assertThatThrownBy(
                         () ->

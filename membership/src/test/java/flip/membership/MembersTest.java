@@ -15,11 +15,11 @@ class MembersTest {
         Members members = new Members(new ServerId("a"), new Moment(0));
         members.add(List.of(new ServerId("b")));
 
-        for (int number = 0; number < 2 * View.MOST_SERVERS; number++) {
+        for (int number = 0; number < 2 * View.MAX_SERVERS; number++) {
             members.addUnlisted(new ServerId("x" + number));
         }
 
-        assertThat(members.all()).hasSize(View.MOST_SERVERS);
+        assertThat(members.all()).hasSize(View.MAX_SERVERS);
         assertThat(members.find(new ServerId("b"))).isPresent();
     }
 }

@@ -300,7 +300,7 @@ final class RareCasesTest {
     void aBallotNearTheHighestNumberIsNotPromised() {
         Conversation cluster = of("a", "b", "c");
         View known = cluster.get("a").view();
-        Ballot last = new Ballot(Message.HIGHEST_NUMBER, "c");
+        Ballot last = new Ballot(Message.MAX_NUMBER, "c");
         Round round = new Round(known.clusterId(), known.generation(), last);
         List<Letter> answers = new ArrayList<>();
         cluster.lose(letter -> isAnswerIn(round, letter.body()) && answers.add(letter));

@@ -22,10 +22,10 @@ final class ActiveRuns {
     private static final int GRACES_IN_A_GUARD = 4;
 
     /** Longest grace period. It is enough for any script that reacts to the signal. */
-    static final Duration LONGEST_GRACE = Duration.ofSeconds(2);
+    static final Duration MAX_GRACE = Duration.ofSeconds(2);
 
     /** Shortest time for an answer. To replace a slow driver would take longer. */
-    private static final Duration LEAST_TO_ANSWER = Duration.ofMillis(100);
+    private static final Duration MIN_REPLY_TIMEOUT = Duration.ofMillis(100);
 
     private final ServerId self;
     private final DesiredState desiredState;
@@ -118,14 +118,15 @@ final class ActiveRuns {
     private Duration grace(SystemSpec.NoQuorumPolicy policy) {
         Duration share = desiredState.plan().timing().guard().dividedBy(GRACES_IN_A_GUARD);
         return policy == SystemSpec.NoQuorumPolicy.STOP
-                ? Comparators.min(share, LONGEST_GRACE)
-                : LONGEST_GRACE;
+                ? Comparators.min(share, MAX_GRACE)
+                : MAX_GRACE;
     }
 
     /** I3: a driver that hangs must be replaced, and its data released, within {@code guard}. */
     private Duration answerLimit() {
         // The other half is for the next process.
-        return Comparators.max(desiredState.plan().timing().guard().dividedBy(2), LEAST_TO_ANSWER);
+        return Comparators.max(
+                desiredState.plan().timing().guard().dividedBy(2), MIN_REPLY_TIMEOUT);
     }
 
     /**

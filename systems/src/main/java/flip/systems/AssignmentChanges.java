@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class AssignmentChanges {
     /** Most groups with a notice each. More that move in the same way share one. */
-    private static final int MOST_SINGLE = 10;
+    private static final int MAX_SINGLE_NOTICES = 10;
 
     private AssignmentChanges() {}
 
@@ -73,7 +73,7 @@ final class AssignmentChanges {
     }
 
     private static List<String> names(List<String> groups) {
-        return groups.size() <= MOST_SINGLE
+        return groups.size() <= MAX_SINGLE_NOTICES
                 ? groups
                 : List.of(groups.get(0) + " (and " + (groups.size() - 1) + " more)");
     }

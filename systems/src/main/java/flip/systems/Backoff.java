@@ -10,17 +10,17 @@ import java.time.Duration;
  */
 record Backoff(Duration first) {
     /** Longest wait, unless the first wait is longer itself. */
-    static final Duration MOST = Duration.ofSeconds(30);
+    static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
     /** Waits after a failed {@code down}, which is tried until it succeeds. */
     static final Backoff OF_DOWN = new Backoff(Duration.ofSeconds(1));
 
-    /** Most doublings; the result is far above {@link #MOST} in any configured unit. */
-    private static final int MOST_DOUBLINGS = 20;
+    /** Most doublings; the result is far above {@link #MAX_DELAY} in any configured unit. */
+    private static final int MAX_DOUBLINGS = 20;
 
     /** Wait after this many failures in a row, at least one. */
     Duration after(int failures) {
-        Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, MOST_DOUBLINGS));
-        return Comparators.min(doubled, Comparators.max(first, MOST));
+        Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
+        return Comparators.min(doubled, Comparators.max(first, MAX_DELAY));
     }
 }

@@ -22,16 +22,16 @@ import java.util.TreeMap;
  */
 final class ConflictResolver {
     /** Shortest time between two equal notices about a datum. */
-    static final Duration TOLD_PERIOD = Duration.ofSeconds(10);
+    static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
 
     /**
      * Most notices in that time about data that stay. A stranger who claims a thousand addresses
      * would otherwise push all other events out of the history within a minute.
      */
-    static final int MOST_TOLD = 10;
+    static final int MAX_NOTICES = 10;
 
     /** Time after which a notice is forgotten. */
-    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    private static final Duration NOTICE_RETENTION = Duration.ofMinutes(1);
 
     private final Rules rules;
     private final List<Action> actions;
@@ -66,7 +66,7 @@ final class ConflictResolver {
         lastNotices.forEach(
                 (name, told) ->
                         told.rival()
-                                .filter(rival -> !told.at().plus(REMEMBERED).isBefore(now))
+                                .filter(rival -> !told.at().plus(NOTICE_RETENTION).isBefore(now))
                                 .ifPresent(rival -> rivals.put(name, rival)));
         return rivals.buildOrThrow();
     }
@@ -106,15 +106,15 @@ final class ConflictResolver {
         // A stranger can claim thousands of addresses a second, so not every claim looks at all
         // notices.
         if (sweepAt.isBefore(now)) {
-            lastNotices.values().removeIf(line -> line.at().plus(REMEMBERED).isBefore(now));
-            sweepAt = now.plus(TOLD_PERIOD);
+            lastNotices.values().removeIf(line -> line.at().plus(NOTICE_RETENTION).isBefore(now));
+            sweepAt = now.plus(REPORT_PERIOD);
             toldSinceSweep = 0;
         }
         Optional<Told> same =
                 Optional.ofNullable(lastNotices.get(name))
-                        .filter(last -> !last.at().plus(REMEMBERED).isBefore(now))
+                        .filter(last -> !last.at().plus(NOTICE_RETENTION).isBefore(now))
                         .filter(last -> last.what().equals(consequence));
-        if (same.filter(last -> now.isBefore(last.at().plus(TOLD_PERIOD))).isPresent()) {
+        if (same.filter(last -> now.isBefore(last.at().plus(REPORT_PERIOD))).isPresent()) {
             Told last = same.get();
             lastNotices.put(
                     name, new Told(consequence, last.rival(), last.at(), last.repeats() + 1));
@@ -122,7 +122,7 @@ final class ConflictResolver {
         }
         Optional<String> lasting = Optional.of(rival).filter(it -> stays);
         lastNotices.put(name, new Told(consequence, lasting, now, 0));
-        if (stays && ++toldSinceSweep > MOST_TOLD) {
+        if (stays && ++toldSinceSweep > MAX_NOTICES) {
             return; // The status still names the rival.
         }
         long repeats = same.map(Told::repeats).orElse(0L);

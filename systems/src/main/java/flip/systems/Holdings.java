@@ -29,7 +29,7 @@ final class Holdings {
      * Most older configurations with data that are still held. A persistent state has room for one
      * more, and for the plan.
      */
-    static final int MOST_FORMER = PossibleHoldings.MOST_PARTS / 2;
+    static final int MAX_FORMER_CONFIGS = PossibleHoldings.MAX_PARTS / 2;
 
     private final Map<DatumName, Holding> holdings = new TreeMap<>();
 
@@ -62,7 +62,7 @@ final class Holdings {
     void sweepForeign(ConfiguredDatum configuredDatum) {
         // Without room, a later look at the host finds it.
         if (!isHeld(configuredDatum.name())
-                && configurationTexts.elementSet().size() < PossibleHoldings.MOST_PARTS - 2) {
+                && configurationTexts.elementSet().size() < PossibleHoldings.MAX_PARTS - 2) {
             Holding holding =
                     find(configuredDatum.name()).orElseGet(() -> Holding.down(configuredDatum));
             holding.found(configuredDatum);
@@ -271,7 +271,7 @@ final class Holdings {
         int former =
                 configurationTexts.elementSet().size()
                         - (configurationTexts.contains(configurationText) ? 1 : 0);
-        return former < MOST_FORMER;
+        return former < MAX_FORMER_CONFIGS;
     }
 
     /** Next moment at which a {@code down} is due again. */

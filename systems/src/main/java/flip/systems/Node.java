@@ -32,7 +32,7 @@ import java.util.random.RandomGenerator;
  */
 public final class Node {
     /** Most effects of one event. More would mean that two parts answer each other without end. */
-    private static final int MOST_EFFECTS = 100_000;
+    private static final int MAX_EFFECTS = 100_000;
 
     private final ServerId self;
     private final CatalogCache catalogCache;
@@ -111,7 +111,7 @@ public final class Node {
         do {
             while (!effects.isEmpty()) {
                 interpret(now, effects.remove(), world);
-                if (++interpreted > MOST_EFFECTS) {
+                if (++interpreted > MAX_EFFECTS) {
                     throw new AssertionError("no end of effects after " + event);
                 }
             }

@@ -27,7 +27,7 @@ final class NodeStatusBuilder {
             member(new Incarnation(0, 0), -1, false, ImmutableSet.of(), false);
 
     /** Far more views than a cluster agrees on in the seconds that a server may lag. */
-    private static final int MOST_VIEWS = 256;
+    private static final int MAX_VIEWS = 256;
 
     private final ServerId self;
 
@@ -62,7 +62,7 @@ final class NodeStatusBuilder {
         View before = reconciler.desiredState().view();
         installedAt.tailMap(view.epoch()).clear(); // Another cluster counts its own epochs.
         installedAt.put(view.epoch(), now);
-        if (installedAt.size() > MOST_VIEWS) {
+        if (installedAt.size() > MAX_VIEWS) {
             installedAt.pollFirstEntry();
         }
         changedAt.keySet().retainAll(view.serverStates().keySet());

@@ -14,7 +14,7 @@ final class Outbox {
      * Most waiting messages. When a disk stalls for minutes, old messages are useless anyway, so
      * the oldest is dropped.
      */
-    static final int MOST = 4096;
+    static final int MAX_MESSAGES = 4096;
 
     private final Deque<Effect.Send> waiting = new ArrayDeque<>();
     private long promised;
@@ -38,7 +38,7 @@ final class Outbox {
      */
     boolean hold(Effect.Send say) {
         waiting.add(say);
-        if (waiting.size() <= MOST) {
+        if (waiting.size() <= MAX_MESSAGES) {
             return false;
         }
         waiting.remove();

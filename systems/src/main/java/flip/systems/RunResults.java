@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /** Takes the end of a run, or the loss of a datum, and notes what that means for its group. */
 final class RunResults {
     /** Time without a failure after which a datum has all its retries again. */
-    private static final Duration FORGIVEN_AFTER = Duration.ofSeconds(90);
+    private static final Duration RESET_AFTER = Duration.ofSeconds(90);
 
     private final DesiredState desiredState;
     private final Holdings holdings;
@@ -128,7 +128,7 @@ final class RunResults {
                 new Failures(
                         count,
                         version,
-                        now.plus(FORGIVEN_AFTER)
+                        now.plus(RESET_AFTER)
                                 .plus(spec.supervision().checkInterval())
                                 .plus(spec.timeout())
                                 .plus(spec.retryDelay())));

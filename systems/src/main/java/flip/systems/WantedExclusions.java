@@ -28,7 +28,7 @@ final class WantedExclusions {
      * excluded: a view has no room for the thousands of addresses that one missing interface takes
      * along.
      */
-    private static final int MOST_OF_A_SYSTEM = 16;
+    private static final int MAX_PER_SYSTEM = 16;
 
     private final DesiredState desiredState;
     private final Holdings holdings;
@@ -85,7 +85,7 @@ final class WantedExclusions {
                         .collect(ImmutableMultiset.toImmutableMultiset());
         NavigableSet<String> whole = new TreeSet<>();
         systems.elementSet().stream()
-                .filter(system -> systems.count(system) > MOST_OF_A_SYSTEM)
+                .filter(system -> systems.count(system) > MAX_PER_SYSTEM)
                 .forEach(whole::add);
         ImmutableList<Exclusion> wanted =
                 Streams.concat(
@@ -95,7 +95,7 @@ final class WantedExclusions {
                                 whole.stream().map(this::ofSystem),
                                 groups.stream().filter(each -> !whole.contains(each.system())))
                         .distinct()
-                        .limit(View.MOST_EXCLUSIONS)
+                        .limit(View.MAX_EXCLUSIONS)
                         .collect(ImmutableList.toImmutableList());
         boolean changed = !wanted.equals(latest);
         latest = wanted;

@@ -13,8 +13,8 @@ class BackoffTest {
         assertThat(backoff.after(1)).isEqualTo(Duration.ofSeconds(1));
         assertThat(backoff.after(2)).isEqualTo(Duration.ofSeconds(2));
         assertThat(backoff.after(5)).isEqualTo(Duration.ofSeconds(16));
-        assertThat(backoff.after(6)).isEqualTo(Backoff.MOST);
-        assertThat(backoff.after(Integer.MAX_VALUE)).isEqualTo(Backoff.MOST);
+        assertThat(backoff.after(6)).isEqualTo(Backoff.MAX_DELAY);
+        assertThat(backoff.after(Integer.MAX_VALUE)).isEqualTo(Backoff.MAX_DELAY);
     }
 
     @Test

@@ -173,7 +173,7 @@ class ConflictResolverTest {
             assertThat(stage.hears("another " + times, "1")).containsExactly("defend 1");
             assertThat(stage.notices).isEmpty();
         }
-        stage.passes(ConflictResolver.TOLD_PERIOD);
+        stage.passes(ConflictResolver.REPORT_PERIOD);
         stage.hears(RIVAL, "1");
 
         assertThat(stage.notices)
@@ -196,7 +196,7 @@ class ConflictResolverTest {
         assertThat(actions).filteredOn(Action.Defend.class::isInstance).hasSize(30);
         assertThat(actions)
                 .filteredOn(Action.Tell.class::isInstance)
-                .hasSize(ConflictResolver.MOST_TOLD);
+                .hasSize(ConflictResolver.MAX_NOTICES);
         assertThat(resolver.rivals(at(0))).hasSize(30);
     }
 }

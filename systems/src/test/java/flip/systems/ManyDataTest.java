@@ -30,7 +30,7 @@ class ManyDataTest {
      * Most growth of the cost: twice the growth of the data. A full check after each run would take
      * four times as much.
      */
-    private static final int MOST = 2 * MANY / FEW;
+    private static final int MAX_COUNT = 2 * MANY / FEW;
 
     /** Makes the owner of so many data, and another server that has settled for that epoch. */
     private static Stage stage(int data, long settled) {
@@ -83,7 +83,7 @@ class ManyDataTest {
         long few = comparisons(FEW, Stage::acquires);
 
         assertThat(few).isGreaterThan(FEW);
-        assertThat(comparisons(MANY, Stage::acquires)).isLessThan(few * MOST);
+        assertThat(comparisons(MANY, Stage::acquires)).isLessThan(few * MAX_COUNT);
     }
 
     @Test
@@ -91,6 +91,6 @@ class ManyDataTest {
         long few = comparisons(FEW, Stage::failsToAcquire);
 
         assertThat(few).isGreaterThan(FEW);
-        assertThat(comparisons(MANY, Stage::failsToAcquire)).isLessThan(few * MOST);
+        assertThat(comparisons(MANY, Stage::failsToAcquire)).isLessThan(few * MAX_COUNT);
     }
 }

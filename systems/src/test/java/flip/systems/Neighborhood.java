@@ -35,7 +35,7 @@ final class Neighborhood {
     private static final Duration NETWORK = Duration.ofMillis(1);
     private static final Duration DISK = Duration.ofMillis(2);
     private static final Duration SCRIPT = Duration.ofMillis(5);
-    private static final int MOST_STEPS = 1_000_000;
+    private static final int MAX_STEPS = 1_000_000;
 
     private record Due(Moment at, long order, Runnable what) implements Comparable<Due> {
         @Override
@@ -309,7 +309,7 @@ final class Neighborhood {
     }
 
     private boolean until(Supplier<Boolean> condition, Moment end) {
-        for (int steps = 0; steps < MOST_STEPS; steps++) {
+        for (int steps = 0; steps < MAX_STEPS; steps++) {
             if (condition.get()) {
                 return true;
             }

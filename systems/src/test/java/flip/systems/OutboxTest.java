@@ -45,16 +45,16 @@ class OutboxTest {
     @Test
     void aLongStallOfTheDiskDropsTheOldestMessages() {
         outbox.promised(1);
-        for (int said = 0; said < Outbox.MOST; said++) {
+        for (int said = 0; said < Outbox.MAX_MESSAGES; said++) {
             assertThat(outbox.hold(say("s" + said, 1))).isFalse();
         }
 
-        assertThat(outbox.hold(say("s" + Outbox.MOST, 1))).isTrue();
-        assertThat(outbox.hold(say("s" + (Outbox.MOST + 1), 1))).as("told once").isFalse();
+        assertThat(outbox.hold(say("s" + Outbox.MAX_MESSAGES, 1))).isTrue();
+        assertThat(outbox.hold(say("s" + (Outbox.MAX_MESSAGES + 1), 1))).as("told once").isFalse();
 
         assertThat(outbox.persisted(1))
-                .hasSize(Outbox.MOST)
+                .hasSize(Outbox.MAX_MESSAGES)
                 .startsWith(say("s2", 1))
-                .endsWith(say("s" + (Outbox.MOST + 1), 1));
+                .endsWith(say("s" + (Outbox.MAX_MESSAGES + 1), 1));
     }
 }

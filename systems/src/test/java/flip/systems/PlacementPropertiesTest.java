@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PlacementPropertiesTest {
     private static final int[] PRIORITIES = {1, 2, Server.LAST};
-    private static final int MOST_SERVERS = 6;
+    private static final int MAX_SERVERS = 6;
     private static final int SEEDS = 4_000;
     private static final List<Kind> KINDS = List.of(Kind.SHARD, Kind.REPLICATE, Kind.SINGLETON);
 
@@ -61,7 +61,7 @@ class PlacementPropertiesTest {
     /** All cases with up to five servers, three priorities and seven data. */
     @Test
     void everyKindOfSystemIsPlacedRightlyForAllPriorities() {
-        for (int servers = 1; servers < MOST_SERVERS; servers++) {
+        for (int servers = 1; servers < MAX_SERVERS; servers++) {
             int combinations = (int) Math.pow(PRIORITIES.length, servers);
             for (int combination = 0; combination < combinations; combination++) {
                 Carriers carriers = carriers(servers, combination);
@@ -91,7 +91,7 @@ class PlacementPropertiesTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Server> servers = new ArrayList<>();
-            int count = random.nextInt(1, MOST_SERVERS + 1);
+            int count = random.nextInt(1, MAX_SERVERS + 1);
             for (int each = 0; each < count; each++) {
                 servers.add(
                         random.nextBoolean()

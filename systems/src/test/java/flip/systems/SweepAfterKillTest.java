@@ -213,17 +213,17 @@ class SweepAfterKillTest {
         Neighborhood.House flip = all.house("flip");
         all.allStart();
         all.until(() -> all.table().equals(List.of("0 flip")));
-        for (int number = 1; number < Holdings.MOST_FORMER; number++) {
+        for (int number = 1; number < Holdings.MAX_FORMER_CONFIGS; number++) {
             String datum = Integer.toString(number);
             flip.runOutcomes.put("down " + (number - 1), HANGS);
             flip.proposes(version(number, datum + "/eth" + number).configuration().text());
             all.until(() -> all.table().contains(datum + " flip"));
         }
-        flip.runOutcomes.put("down " + (Holdings.MOST_FORMER - 1), HANGS);
-        flip.proposes(version(Holdings.MOST_FORMER, "9/eth9").configuration().text());
+        flip.runOutcomes.put("down " + (Holdings.MAX_FORMER_CONFIGS - 1), HANGS);
+        flip.proposes(version(Holdings.MAX_FORMER_CONFIGS, "9/eth9").configuration().text());
 
         all.passes(Duration.ofSeconds(60));
-        assertThat(all.table()).hasSize(Holdings.MOST_FORMER).doesNotContain("9 flip");
+        assertThat(all.table()).hasSize(Holdings.MAX_FORMER_CONFIGS).doesNotContain("9 flip");
 
         flip.runOutcomes.clear();
         all.until(() -> all.table().equals(List.of("9 flip")));

@@ -146,7 +146,7 @@ class UrgentReleaseTest {
         stage.leasedUntil(stage.now());
 
         assertThat(stage.reconcile()).containsExactly("cancel 1");
-        assertThat(stage.lastLimit).isEqualTo(ActiveRuns.LONGEST_GRACE);
+        assertThat(stage.lastLimit).isEqualTo(ActiveRuns.MAX_GRACE);
     }
 
     private static Stage acquiring(Catalog catalog) {

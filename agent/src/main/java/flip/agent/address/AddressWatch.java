@@ -35,16 +35,16 @@ public final class AddressWatch implements AutoCloseable {
     private static final String NO_NEIGHBOURS = "neighbours";
 
     /** Longest pause between two looks whether the watch answers. */
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration POLL_PERIOD = Duration.ofSeconds(5);
 
     /** Most looks without any new line before the watch counts as hung. */
-    private static final int LOOKS = 2;
+    private static final int MAX_SILENT_POLLS = 2;
 
     /** Time until the next look while no watch runs. */
-    private static final Duration IDLE = Duration.ofHours(1);
+    private static final Duration IDLE_POLL_PERIOD = Duration.ofHours(1);
 
     /** Time after which no answer counts as one: nobody has the address. */
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger("flip.watch");
 
@@ -87,7 +87,7 @@ public final class AddressWatch implements AutoCloseable {
      * @param folder in which it runs
      */
     public AddressWatch(ScriptFolders folders, Path folder) {
-        this(new DriverStarter(NAME, folders, folder)::startUnlocked, LOOK, ANSWER_LIMIT);
+        this(new DriverStarter(NAME, folders, folder)::startUnlocked, POLL_PERIOD, ANSWER_TIMEOUT);
     }
 
     public AddressWatch(Callable<DriverProcess> starter, Duration look, Duration answerTimeout) {
@@ -328,8 +328,8 @@ public final class AddressWatch implements AutoCloseable {
         @Override
         public List<Order> due(long nowNanos, String whyNotReady) {
             if (nowNanos - lookNanos >= 0) {
-                lookNanos = nowNanos + (ready ? look : IDLE).toNanos();
-                if (ready && misses++ == LOOKS) {
+                lookNanos = nowNanos + (ready ? look : IDLE_POLL_PERIOD).toNanos();
+                if (ready && misses++ == MAX_SILENT_POLLS) {
                     orders.add(new Order.Replace("does not answer", true));
                 }
                 tell("echo");

@@ -45,16 +45,16 @@ public final class HostLook implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
     /** Pause before another look at what is missing: it may only be restarting. */
-    private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
+    private static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
 
     /** The same for a lost carrier. In this time, the others say whether they lost theirs, too. */
-    private static final Duration CARRIER_LOOK = Duration.ofMillis(100);
+    private static final Duration CARRIER_POLL_PERIOD = Duration.ofMillis(100);
 
     /** Looks in a row that are left out while the address watch reports no change. */
-    private static final int SKIPPED_LOOKS = 5;
+    private static final int SKIPPED_POLLS = 5;
 
     /** Looks after a change. Some findings need two in a row, and the first may come too early. */
-    private static final int LOOKS_AFTER_CHANGE = 3;
+    private static final int POLLS_AFTER_CHANGE = 3;
 
     private static final String UNREADABLE = "the addresses of this host cannot be listed: {}";
     private static final Logger log = LoggerFactory.getLogger(HostLook.class);
@@ -93,7 +93,7 @@ public final class HostLook implements AutoCloseable {
     private volatile ImmutableList<String> toolProblems = ImmutableList.of();
 
     /** Looks that are still due. Below zero, it counts those that were left out. */
-    private final AtomicInteger looksDue = new AtomicInteger(LOOKS_AFTER_CHANGE);
+    private final AtomicInteger looksDue = new AtomicInteger(POLLS_AFTER_CHANGE);
 
     private volatile BooleanSupplier isWatched = () -> false;
 
@@ -144,7 +144,7 @@ public final class HostLook implements AutoCloseable {
 
     /** Notes that the next looks may find something new, or that somebody wants to know. */
     public void changed() {
-        looksDue.set(LOOKS_AFTER_CHANGE);
+        looksDue.set(POLLS_AFTER_CHANGE);
     }
 
     /** Looks at once if a carrier came or went. */
@@ -195,7 +195,7 @@ public final class HostLook implements AutoCloseable {
         changed();
         if (!soon) {
             soon = true;
-            lookAfter(SECOND_LOOK);
+            lookAfter(RECHECK_DELAY);
         }
     }
 
@@ -219,8 +219,8 @@ public final class HostLook implements AutoCloseable {
 
     private void lookIfDue() {
         synchronized (this) {
-            int due = looksDue.getAndUpdate(it -> it == -SKIPPED_LOOKS ? 0 : it - 1);
-            if (due <= 0 && due > -SKIPPED_LOOKS && lacking.isEmpty() && isWatched.getAsBoolean()) {
+            int due = looksDue.getAndUpdate(it -> it == -SKIPPED_POLLS ? 0 : it - 1);
+            if (due <= 0 && due > -SKIPPED_POLLS && lacking.isEmpty() && isWatched.getAsBoolean()) {
                 lookAfter(PERIOD);
                 return;
             }
@@ -244,14 +244,14 @@ public final class HostLook implements AutoCloseable {
             missing.putAll(missingDrivers(catalog, self, drivers.reports()));
             lacking = lacking(missing);
             if (!lacking.values().stream().allMatch(it -> it.fitness().isDecided())) {
-                pause = cableLost ? CARRIER_LOOK : SECOND_LOOK;
+                pause = cableLost ? CARRIER_POLL_PERIOD : RECHECK_DELAY;
             }
             found.accept(new Found(network.present(), network.absent(), lacking));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
         }
         synchronized (this) {
-            lookAfter(soon ? Comparators.min(SECOND_LOOK, pause) : pause);
+            lookAfter(soon ? Comparators.min(RECHECK_DELAY, pause) : pause);
         }
     }
 

@@ -41,7 +41,7 @@ final class RecoverCommand implements Callable<Integer> {
     private static final String PATH = "/v1/recover";
 
     /** Pause between two questions about the progress. */
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(200);
 
     private final InputStream in;
 
@@ -154,7 +154,7 @@ final class RecoverCommand implements Callable<Integer> {
                                 + timeoutSeconds
                                 + " s. It goes on by itself: `flip status` says what it waits for");
             }
-            Thread.sleep(PAUSE.toMillis()); // Nothing waits for this thread.
+            Thread.sleep(POLL_PERIOD.toMillis()); // Nothing waits for this thread.
         }
     }
 }

@@ -39,8 +39,8 @@ final class ValidateCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             arity = "0..1",
-            description = "The configuration (" + ConfigurationFile.USUAL + ").")
-    private Path file = Path.of(ConfigurationFile.USUAL);
+            description = "The configuration (" + ConfigurationFile.DEFAULT_PATH + ").")
+    private Path file = Path.of(ConfigurationFile.DEFAULT_PATH);
 
     @Option(
             names = "--strict",

@@ -48,7 +48,7 @@ final class AddressSystems {
      * Most addresses for scripts. On two cores, three servers acquired 300 in five seconds, and
      * 1,000 in minutes.
      */
-    private static final int MOST_BY_SCRIPT = 200;
+    private static final int MAX_BY_SCRIPT = 200;
 
     /** Processor time of one {@code ip_down}. On a busy host, 50 of them took 0.9 s. */
     private static final Duration RELEASE_BY_SCRIPT = Duration.ofMillis(20);
@@ -144,7 +144,7 @@ final class AddressSystems {
 
     /** Warns of more addresses than scripts can handle. */
     private void checkCount(Scripted it) {
-        if (it.addresses() > MOST_BY_SCRIPT) {
+        if (it.addresses() > MAX_BY_SCRIPT) {
             problems.warning(
                     it.position(),
                     it.addresses()

@@ -29,7 +29,7 @@ final class ClusterConfigReader {
     Optional<Catalog> catalog(ImmutableList<ServerEntry> servers, ServerId self) {
         Problems problems = file.problems();
         Optional<Timing> timing = TimingReader.read(file);
-        Optional<Long> version = file.whole("version", 0, ClusterConfig.HIGHEST_VERSION);
+        Optional<Long> version = file.whole("version", 0, ClusterConfig.MAX_VERSION);
         ImmutableSortedMap<String, SystemSpec> systems =
                 file.object()
                         .find("cluster")

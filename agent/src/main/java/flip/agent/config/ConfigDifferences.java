@@ -19,7 +19,7 @@ import java.util.TreeSet;
 /** Differences between agreed texts. Data and a server's systems count one by one. */
 public final class ConfigDifferences {
     /** Most keys that are named in a sentence. With more of them, a reader compares the files. */
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
 
     private static final String VERSION = "version";
 
@@ -66,7 +66,7 @@ public final class ConfigDifferences {
 
     /** The first items, and the number of the others. */
     public static String sentence(List<String> items) {
-        int named = Math.min(items.size(), MOST_NAMED);
+        int named = Math.min(items.size(), MAX_NAMED);
         int more = items.size() - named;
         return String.join(", ", items.subList(0, named))
                 + (more == 0 ? "" : " and " + more + " more");

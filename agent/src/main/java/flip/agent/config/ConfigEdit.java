@@ -21,7 +21,7 @@ public final class ConfigEdit {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().serializeNulls().setPrettyPrinting().create();
 
-    private static final int USUAL_PORT = 2200;
+    private static final int DEFAULT_PORT = 2200;
 
     private final JsonObject root;
 
@@ -92,7 +92,7 @@ public final class ConfigEdit {
                         .map(server -> server.getAsJsonObject().get("port").getAsInt())
                         .distinct()
                         .toList();
-        return ports.size() == 1 ? ports.get(0) : USUAL_PORT;
+        return ports.size() == 1 ? ports.get(0) : DEFAULT_PORT;
     }
 
     /** Removes a server, also from each {@code prefer}. */

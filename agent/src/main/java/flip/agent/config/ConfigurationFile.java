@@ -25,12 +25,12 @@ import java.util.Optional;
 /** The configuration file, which describes the cluster and says which server this one is. */
 public final class ConfigurationFile {
     /** Where the file is unless a command is told otherwise. */
-    public static final String USUAL = "/etc/flip/flip.json";
+    public static final String DEFAULT_PATH = "/etc/flip/flip.json";
 
     /** Largest file. What the servers agree on must be much smaller. */
-    static final int LARGEST_BYTES = 4 * 1024 * 1024;
+    static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    private static final String TOO_LARGE = "the file has more than " + LARGEST_BYTES + " bytes";
+    private static final String TOO_LARGE = "the file has more than " + MAX_BYTES + " bytes";
 
     private ConfigurationFile() {}
 
@@ -70,8 +70,8 @@ public final class ConfigurationFile {
                     "this is a folder, not a file", "Name the file in it, such as flip.json.");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = ByteStreams.limit(in, LARGEST_BYTES + 1L).readAllBytes();
-            if (bytes.length > LARGEST_BYTES) {
+            byte[] bytes = ByteStreams.limit(in, MAX_BYTES + 1L).readAllBytes();
+            if (bytes.length > MAX_BYTES) {
                 throw new Unreadable(TOO_LARGE, "");
             }
             String text =
@@ -104,7 +104,7 @@ public final class ConfigurationFile {
      * @param strict true if keys without an effect are errors
      */
     public static ReadResult read(String text, Path file, LocalIdSource self, boolean strict) {
-        if (text.getBytes(StandardCharsets.UTF_8).length > LARGEST_BYTES) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
             return refused(file, TOO_LARGE, ""); // A command asks before it writes such a file.
         }
         String withoutMark = text.startsWith("\ufeff") ? text.substring(1) : text;

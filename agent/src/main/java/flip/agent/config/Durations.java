@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /** Reads and writes durations: a number of milliseconds, or a number with its unit. */
 public final class Durations {
     /** Longest duration. Sums of a few of these fit every clock. */
-    static final Duration LONGEST = Duration.ofDays(30);
+    static final Duration MAX_DURATION = Duration.ofDays(30);
 
     static final String REMEDY =
             "Write a number of milliseconds, or a text with a unit: 1500, \"500 ms\", \"1.5 s\","
@@ -68,7 +68,7 @@ public final class Durations {
         BigDecimal plain = value.signum() == 0 ? BigDecimal.ZERO : value.stripTrailingZeros();
         if (plain.signum() < 0
                 || plain.scale() > 0
-                || plain.compareTo(BigDecimal.valueOf(LONGEST.toMillis())) > 0) {
+                || plain.compareTo(BigDecimal.valueOf(MAX_DURATION.toMillis())) > 0) {
             return Optional.empty();
         }
         return Optional.of(Duration.ofMillis(plain.longValueExact()));

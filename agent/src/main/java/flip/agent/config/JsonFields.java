@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 final class JsonFields {
     /** Longest spelling of a whole number: enough for any limit here, with a sign. */
-    private static final int LONGEST_WHOLE = 20;
+    private static final int MAX_INTEGER_LENGTH = 20;
 
     private final Json.Members object;
     private final Problems problems;
@@ -107,7 +107,7 @@ final class JsonFields {
     }
 
     private static Optional<Long> whole(String spelling) {
-        if (spelling.length() > LONGEST_WHOLE || spelling.indexOf('.') >= 0) {
+        if (spelling.length() > MAX_INTEGER_LENGTH || spelling.indexOf('.') >= 0) {
             return Optional.empty();
         }
         BigInteger found = new BigInteger(spelling);
@@ -120,7 +120,7 @@ final class JsonFields {
                         key,
                         Durations::of,
                         "a duration of whole milliseconds, at most "
-                                + Durations.LONGEST.toDays()
+                                + Durations.MAX_DURATION.toDays()
                                 + " days",
                         Durations.REMEDY);
         if (duration.isPresent() && duration.get().compareTo(least) < 0) {

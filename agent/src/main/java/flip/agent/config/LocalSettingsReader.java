@@ -134,11 +134,11 @@ final class LocalSettingsReader {
                         .flatMap(fields -> fields.path("socket", folder));
         if (socket.isPresent()
                 && socket.get().toString().getBytes(StandardCharsets.UTF_8).length
-                        > Settings.LONGEST_SOCKET_BYTES) {
+                        > Settings.MAX_SOCKET_BYTES) {
             file.refuse(
                     "admin",
                     "the path of the management socket may have at most "
-                            + Settings.LONGEST_SOCKET_BYTES
+                            + Settings.MAX_SOCKET_BYTES
                             + " bytes, but this one is longer: "
                             + socket.get(),
                     "Choose a shorter one.");

@@ -21,8 +21,8 @@ final class NameSyntax {
         if (name.chars().anyMatch(Character::isISOControl)) {
             return "must have no control characters";
         }
-        return name.getBytes(StandardCharsets.UTF_8).length > Wire.LONGEST_NAME
-                ? "must have at most " + Wire.LONGEST_NAME + " bytes"
+        return name.getBytes(StandardCharsets.UTF_8).length > Wire.MAX_NAME_LENGTH
+                ? "must have at most " + Wire.MAX_NAME_LENGTH + " bytes"
                 : "";
     }
 }

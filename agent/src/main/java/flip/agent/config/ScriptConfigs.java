@@ -18,13 +18,13 @@ final class ScriptConfigs {
      * heap of 128 MB holds three configurations: the one in force, the one before, and one that is
      * proposed. Each config is there twice, as text and as variables.
      */
-    static final int MOST_CHARACTERS = 2 * 1024 * 1024;
+    static final int MAX_CHARACTERS = 2 * 1024 * 1024;
 
     /**
      * Longest config. Linux takes 128 KiB for each argument, but each datum may have a config in
      * memory.
      */
-    private static final int LONGEST = 32 * 1024;
+    private static final int MAX_LENGTH = 32 * 1024;
 
     /** Characters that a shell does not allow in the name of a variable. */
     private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Za-z0-9_]");
@@ -47,24 +47,24 @@ final class ScriptConfigs {
             Json.Members merged, String json, ImmutableSortedMap<String, String> environment) {}
 
     ScriptConfig of(Json.Members merged) {
-        if (characters > MOST_CHARACTERS) { // The problem was reported before.
+        if (characters > MAX_CHARACTERS) { // The problem was reported before.
             return new ScriptConfig(merged, "{}", ImmutableSortedMap.of());
         }
         String json = CanonicalJson.of(merged);
         characters += json.length();
-        if (json.length() > LONGEST) {
+        if (json.length() > MAX_LENGTH) {
             problems.error(
                     merged.position(),
                     "a merged config may have at most "
-                            + LONGEST
+                            + MAX_LENGTH
                             + " characters, not "
                             + json.length(),
                     "A script gets it as an argument: put long values into a file.");
-        } else if (characters > MOST_CHARACTERS) {
+        } else if (characters > MAX_CHARACTERS) {
             problems.error(
                     merged.position(),
                     "with this one, all merged configs together have more than "
-                            + MOST_CHARACTERS
+                            + MAX_CHARACTERS
                             + " characters",
                     "Each includes the configs above it: put long values into a file.");
         }

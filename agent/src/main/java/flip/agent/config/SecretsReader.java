@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Reads the shared secrets: {@code key}, {@code key_file} or {@code keys}. */
 final class SecretsReader {
-    private static final int LARGEST_FILE_BYTES = 4096;
+    private static final int MAX_FILE_BYTES = 4096;
     private static final String REMEDY = "`flip keygen` makes a good one.";
     private static final String ORDER = "The first one encrypts, and all decrypt.";
 
@@ -81,10 +81,10 @@ final class SecretsReader {
     private Optional<SharedSecrets> several() {
         ImmutableList<Json> items = file.items("keys", ORDER);
         boolean isList = file.object().find("keys").orElseThrow() instanceof Json.Items;
-        if (isList && (items.isEmpty() || items.size() > SharedSecrets.MOST)) {
+        if (isList && (items.isEmpty() || items.size() > SharedSecrets.MAX_KEYS)) {
             file.refuse(
                     "keys",
-                    "keys must list 1 to " + SharedSecrets.MOST + " keys, not " + items.size(),
+                    "keys must list 1 to " + SharedSecrets.MAX_KEYS + " keys, not " + items.size(),
                     ORDER);
             return Optional.empty();
         }
@@ -126,8 +126,8 @@ final class SecretsReader {
             if (Files.exists(keyFile) && !Files.isRegularFile(keyFile)) {
                 fault = "is not a file";
 
-            } else if (Files.size(keyFile) > LARGEST_FILE_BYTES) {
-                fault = "has more than " + LARGEST_FILE_BYTES + " bytes";
+            } else if (Files.size(keyFile) > MAX_FILE_BYTES) {
+                fault = "has more than " + MAX_FILE_BYTES + " bytes";
             } else {
                 List<String> lines = Files.readString(keyFile).lines().toList();
                 if (lines.isEmpty() || lines.get(0).isEmpty()) {

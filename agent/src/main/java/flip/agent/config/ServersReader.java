@@ -27,7 +27,7 @@ final class ServersReader {
     /** Port that stands in for a wrong one, so that the rest can still be checked. */
     private static final long ANY_PORT = 1;
 
-    private static final long MOST_WEIGHT = 1000;
+    private static final long MAX_WEIGHT = 1000;
 
     private final JsonFields file;
     private final Problems problems;
@@ -50,11 +50,11 @@ final class ServersReader {
     ImmutableList<ServerEntry> read() {
         file.require("servers", EXAMPLE);
         Json.Members servers = file.object("servers", EXAMPLE);
-        if (servers.members().size() > Roster.MOST) {
+        if (servers.members().size() > Roster.MAX_SERVERS) {
             file.refuse(
                     "servers",
                     "there are at most "
-                            + Roster.MOST
+                            + Roster.MAX_SERVERS
                             + " servers, not "
                             + servers.members().size(),
                     "");
@@ -114,7 +114,7 @@ final class ServersReader {
                                 .orElse((long) Server.LAST)
                                 .intValue(),
                         fields.flag("voter").orElse(true));
-        int weight = fields.whole("weight", 1, MOST_WEIGHT).orElse(1L).intValue();
+        int weight = fields.whole("weight", 1, MAX_WEIGHT).orElse(1L).intValue();
         return new ServerEntry(server, weight, systems(fields), overrides(fields));
     }
 

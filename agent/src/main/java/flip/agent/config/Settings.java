@@ -38,7 +38,7 @@ public record Settings(
      * Longest path of a socket. The kernel has room for 107 bytes, and the path under which a
      * socket is created may be longer.
      */
-    public static final int LONGEST_SOCKET_BYTES = 100;
+    public static final int MAX_SOCKET_BYTES = 100;
 
     /** Problems with which no new cluster forms, a line each. */
     public List<String> unsafe() {

@@ -12,10 +12,10 @@ import java.util.Optional;
  */
 public record SharedSecrets(ImmutableList<String> values) {
     /** Most keys. A change of the key needs two. Each key costs time to try. */
-    public static final int MOST = 8;
+    public static final int MAX_KEYS = 8;
 
-    private static final int SHORT = 16;
-    private static final int FEWEST_DIFFERENT = 8;
+    private static final int MIN_LENGTH = 16;
+    private static final int MIN_DISTINCT_CHARACTERS = 8;
 
     /** As strong as the cipher that the secret is for. */
     private static final int RANDOM_BYTES = 32;
@@ -31,11 +31,12 @@ public record SharedSecrets(ImmutableList<String> values) {
      * Tells why a key can be guessed. One recorded packet is enough to try keys, by the billion.
      */
     public static Optional<String> weakness(String key) {
-        if (key.codePointCount(0, key.length()) < SHORT) {
-            return Optional.of("has fewer than " + SHORT + " characters");
+        if (key.codePointCount(0, key.length()) < MIN_LENGTH) {
+            return Optional.of("has fewer than " + MIN_LENGTH + " characters");
         }
-        if (key.codePoints().distinct().count() < FEWEST_DIFFERENT) {
-            return Optional.of("has fewer than " + FEWEST_DIFFERENT + " different characters");
+        if (key.codePoints().distinct().count() < MIN_DISTINCT_CHARACTERS) {
+            return Optional.of(
+                    "has fewer than " + MIN_DISTINCT_CHARACTERS + " different characters");
         }
         return key.matches("\\(.* .*\\)")
                 ? Optional.of("is a placeholder from the documentation")

@@ -24,9 +24,9 @@ import java.util.Optional;
 /** Reads the checks, the job and the hooks of one system. */
 final class SupervisionReader {
     /** Most health checks of a system. Each takes two threads. */
-    private static final int MOST_CHECKS = 32;
+    private static final int MAX_CHECKS = 32;
 
-    private static final Duration SHORTEST = Duration.ofMillis(10);
+    private static final Duration MIN_DURATION = Duration.ofMillis(10);
 
     private final JsonFields fields;
 
@@ -51,7 +51,7 @@ final class SupervisionReader {
                         .orElse(false),
                 failback(),
                 program(fields, "check"),
-                fields.duration("check_interval", SHORTEST).orElse(usual.checkInterval()),
+                fields.duration("check_interval", MIN_DURATION).orElse(usual.checkInterval()),
                 program(fields, "run"),
                 fields.choice(
                                 "restart",
@@ -65,7 +65,7 @@ final class SupervisionReader {
                         .orElse(usual.restart()),
                 program(fields, "change"),
                 fence(fencesItself),
-                fields.duration("fence_timeout", SHORTEST).orElse(usual.fenceTimeout()));
+                fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()));
     }
 
     private Duration failback() {
@@ -107,10 +107,10 @@ final class SupervisionReader {
 
     private ImmutableList<HealthCheck> health() {
         ImmutableList<Json> items = fields.items("health", "Write [{\"tcp\": \"127.0.0.1:80\"}].");
-        if (items.size() > MOST_CHECKS) {
+        if (items.size() > MAX_CHECKS) {
             fields.refuse(
                     "health",
-                    "a system has at most " + MOST_CHECKS + " health checks",
+                    "a system has at most " + MAX_CHECKS + " health checks",
                     "Join some in one command.");
         }
         ImmutableList.Builder<HealthCheck> checks = ImmutableList.builder();
@@ -136,8 +136,8 @@ final class SupervisionReader {
             return Optional.empty();
         }
         Kind kind = kinds.get(0);
-        Duration interval = check.duration("interval", SHORTEST).orElse(Duration.ofSeconds(1));
-        Duration timeout = check.duration("timeout", SHORTEST).orElse(interval);
+        Duration interval = check.duration("interval", MIN_DURATION).orElse(Duration.ofSeconds(1));
+        Duration timeout = check.duration("timeout", MIN_DURATION).orElse(interval);
         if (timeout.compareTo(interval) > 0) {
             check.refuse(
                     "timeout",

@@ -38,9 +38,9 @@ final class SystemsReader {
                     "defend", SystemSpec.Conflict.DEFEND,
                     "report", SystemSpec.Conflict.REPORT);
 
-    private static final Duration SHORTEST = Duration.ofMillis(1);
+    private static final Duration MIN_DURATION = Duration.ofMillis(1);
 
-    private static final long MOST_PARALLEL = 1024;
+    private static final long MAX_PARALLEL = 1024;
 
     /**
      * Default of {@code parallel} for a driver. That carries out all requests of a moment together.
@@ -141,12 +141,12 @@ final class SystemsReader {
                 tool.read(),
                 policy,
                 fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD),
-                fields.duration("timeout", SHORTEST).orElse(Duration.ofSeconds(10)),
+                fields.duration("timeout", MIN_DURATION).orElse(Duration.ofSeconds(10)),
                 fields.whole("retries", 0, 1000).orElse(3L).intValue(),
-                fields.duration("retry_delay", SHORTEST).orElse(Duration.ofSeconds(1)),
+                fields.duration("retry_delay", MIN_DURATION).orElse(Duration.ofSeconds(1)),
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
                 fields.duration("handover_timeout", Duration.ZERO).orElse(Duration.ofSeconds(30)),
-                fields.whole("parallel", 1, MOST_PARALLEL)
+                fields.whole("parallel", 1, MAX_PARALLEL)
                         .orElse(tool.isDriver() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
                 new SupervisionReader(fields).read(kind, fencesItself));
@@ -158,7 +158,7 @@ final class SystemsReader {
                 servers.stream()
                         .filter(entry -> entry.systems().contains(name))
                         .map(ServerEntry::server)
-                        .limit(Roster.MOST)
+                        .limit(Roster.MAX_SERVERS)
                         .collect(toImmutableList());
         return carriers.isEmpty()
                 ? ImmutableList.of()

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /** Reads the timings of the protocol: a profile, and single values that replace parts of it. */
 final class TimingReader {
     private static final Duration MATURE = Duration.ofSeconds(5);
-    private static final Duration SHORTEST_GUARD = Duration.ofMillis(50);
-    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(10);
+    private static final Duration MIN_GUARD = Duration.ofMillis(50);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
     private static final int PING_PER_INTERVAL = 3;
 
     private static final Timing LAN = profile(1000, 1500, 375);
@@ -36,14 +36,13 @@ final class TimingReader {
                                         timeout.map(
                                                         it ->
                                                                 Comparators.max(
-                                                                        it.dividedBy(4),
-                                                                        SHORTEST_GUARD))
+                                                                        it.dividedBy(4), MIN_GUARD))
                                                 .orElse(profile.guard()));
         Duration interval =
                 file.duration("gossip_interval", Duration.ZERO).orElse(profile.gossipInterval());
         Duration mature = file.duration("mature", Duration.ZERO).orElse(profile.mature());
         int pings =
-                file.whole("ping_per_interval", 0, Roster.MOST)
+                file.whole("ping_per_interval", 0, Roster.MAX_SERVERS)
                         .orElse((long) profile.pingPerInterval())
                         .intValue();
         return checked(interval, timeout.orElse(profile.pingTimeout()), guard, mature, pings, file);
@@ -62,8 +61,8 @@ final class TimingReader {
             tell(String.valueOf(e.getMessage()), file);
         }
         // Sets a valid value, to find further errors.
-        if (interval.compareTo(SHORTEST_INTERVAL) < 0) {
-            checked(SHORTEST_INTERVAL, timeout, guard, mature, pings, file);
+        if (interval.compareTo(MIN_INTERVAL) < 0) {
+            checked(MIN_INTERVAL, timeout, guard, mature, pings, file);
         } else if (timeout.compareTo(interval) <= 0) {
             checked(interval, interval.plusMillis(1), guard, mature, pings, file);
         }

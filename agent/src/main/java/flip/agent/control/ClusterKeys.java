@@ -103,11 +103,11 @@ public final class ClusterKeys implements KeyService {
                         .flatMap(it -> it.scalar().stream())
                         .filter(it -> !it.isEmpty())
                         .toList();
-        if (read.isEmpty() || read.size() != items.size() || read.size() > SharedSecrets.MOST) {
+        if (read.isEmpty() || read.size() != items.size() || read.size() > SharedSecrets.MAX_KEYS) {
             throw new IOException(
                     file()
                             + " is no list of 1 to "
-                            + SharedSecrets.MOST
+                            + SharedSecrets.MAX_KEYS
                             + " keys: copy it from another server");
         }
         secrets = read;
@@ -236,7 +236,7 @@ public final class ClusterKeys implements KeyService {
                 wanted.stream()
                         .filter(known::containsKey)
                         .map(known::get)
-                        .limit(SharedSecrets.MOST)
+                        .limit(SharedSecrets.MAX_KEYS)
                         .toList();
         trouble =
                 found.size() == wanted.size()
@@ -276,15 +276,15 @@ public final class ClusterKeys implements KeyService {
 
     Change add(OrderRequest request, Agreed agreed, Draft draft) {
         request.takes();
-        if (inForce(agreed).size() >= SharedSecrets.MOST) {
+        if (inForce(agreed).size() >= SharedSecrets.MAX_KEYS) {
             throw new IllegalArgumentException(
-                    "a cluster has at most " + SharedSecrets.MOST + " keys: remove one first");
+                    "a cluster has at most " + SharedSecrets.MAX_KEYS + " keys: remove one first");
         }
         String secret = SharedSecrets.random();
         String id = KeyRing.id(secret);
         if (!request.flag("dry_run")) {
             fresh.add(secret); // An earlier one stays: its proposal may still win.
-            if (fresh.size() > SharedSecrets.MOST) {
+            if (fresh.size() > SharedSecrets.MAX_KEYS) {
                 fresh.remove(0);
             }
         }

@@ -25,10 +25,10 @@ final class KeyExchange {
     /** Longest wait for all servers. Questions are repeated meanwhile, as packets may be lost. */
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final Duration REPEAT = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** Most questions that are remembered as answered. A command asks 40 at most. */
-    private static final int MOST_QUESTIONS = 4096;
+    private static final int MAX_QUESTIONS = 4096;
 
     private final ServerId self;
     private final ClusterAccess cluster;
@@ -68,7 +68,7 @@ final class KeyExchange {
     /** A stranger may replay a question, so each is answered once. */
     private boolean mayAnswer(long nonce) {
         boolean isNew = answered.add(nonce);
-        if (answered.size() > MOST_QUESTIONS) {
+        if (answered.size() > MAX_QUESTIONS) {
             answered.remove(answered.iterator().next());
         }
         return isNew;
@@ -96,7 +96,7 @@ final class KeyExchange {
                 servers.stream()
                         .filter(it -> !it.equals(self))
                         .forEach(it -> cluster.send(it, new Message.KeysWanted(nonce)));
-                Uninterruptibles.sleepUninterruptibly(REPEAT);
+                Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
             }
         } finally {
             nonces.forEach(questions::remove);

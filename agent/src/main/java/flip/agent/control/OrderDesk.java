@@ -34,19 +34,19 @@ import java.util.function.Supplier;
 /** Carries out the commands of operators, each on a thread of its own. Thread-safe. */
 public final class OrderDesk {
     /** Most commands at a time. Each may have a whole configuration in memory. */
-    private static final int MOST_AT_A_TIME = 4;
+    private static final int MAX_CONCURRENT = 4;
 
     /** Longest wait for the data after an agreement. The answer then says that it is incomplete. */
-    private static final Duration ARRIVAL_LIMIT = Duration.ofSeconds(8);
+    private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(20);
 
     /** Time between two looks at the other servers. Each costs as much as {@code flip status}. */
     private static final Duration STATUS_PERIOD = Duration.ofMillis(100);
 
-    private static final int LONGEST_USER = 64;
+    private static final int MAX_USER_LENGTH = 64;
 
-    private final Semaphore places = new Semaphore(MOST_AT_A_TIME);
+    private final Semaphore places = new Semaphore(MAX_CONCURRENT);
     private final ClusterAccess cluster;
     private final Proposals proposals;
     private final ThisHost host;
@@ -61,7 +61,7 @@ public final class OrderDesk {
      * @param file this server's configuration
      */
     public OrderDesk(Path file, ThisHost host, ClusterAccess cluster, ClusterKeys keys) {
-        this(file, host, cluster, keys, ARRIVAL_LIMIT);
+        this(file, host, cluster, keys, ARRIVAL_TIMEOUT);
     }
 
     OrderDesk(
@@ -114,14 +114,14 @@ public final class OrderDesk {
         if (!places.tryAcquire()) {
             throw new OrderFailed(
                     OrderFailed.REFUSED,
-                    MOST_AT_A_TIME + " commands are under way on this server: try again");
+                    MAX_CONCURRENT + " commands are under way on this server: try again");
         }
         return Threads.later(work).whenComplete((result, fault) -> places.release());
     }
 
     private OrderAnswer carryOut(OrderRequest request) {
         String user = TextSanitizer.printable(request.optional("author").orElse("api"));
-        String author = Ascii.truncate(user, LONGEST_USER, "") + "@" + host.self();
+        String author = Ascii.truncate(user, MAX_USER_LENGTH, "") + "@" + host.self();
         Agreed agreed = proposals.agreed();
         if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {
             throw proposals.overtaken(agreed);
@@ -224,7 +224,7 @@ public final class OrderDesk {
             if (System.nanoTime() - deadline > 0) {
                 return List.of("not all data have arrived yet: see `flip status`");
             }
-            Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
+            Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
         }
         // In a pause, servers keep data that the plan gives to others, so they do not settle.
         boolean inPause = before.catalog().revision().isPaused() && next.revision().isPaused();

@@ -17,12 +17,12 @@ import java.util.function.Predicate;
 /** Passes documents to the node, one at a time, and puts each failure into words. */
 final class Proposals {
     /** Longest wait for a quorum. The management socket closes a connection after 30 s. */
-    private static final Duration LIMIT = Duration.ofSeconds(12);
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(12);
 
     /** Longest wait for a document that is on its way, or for another proposal to end. */
-    private static final Duration BRIEF = Duration.ofSeconds(2);
+    private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(10);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(10);
 
     private final ClusterAccess cluster;
     private final Lock turn = new ReentrantLock();
@@ -50,7 +50,7 @@ final class Proposals {
 
     /** Returns when a quorum has the document. Throws {@link OrderFailed} otherwise. */
     void propose(Agreed from, Catalog next) {
-        if (!Uninterruptibles.tryLockUninterruptibly(turn, BRIEF)) {
+        if (!Uninterruptibles.tryLockUninterruptibly(turn, BUSY_TIMEOUT)) {
             throw new OrderFailed(
                     OrderFailed.REFUSED, "another change is under way on this server");
         }
@@ -63,7 +63,7 @@ final class Proposals {
                                             next.configuration().configVersion(),
                                             Outcome.UNKNOWN,
                                             "no quorum has confirmed it in time"),
-                                    LIMIT.toMillis(),
+                                    QUORUM_TIMEOUT.toMillis(),
                                     TimeUnit.MILLISECONDS)
                             .join();
         } finally {
@@ -95,7 +95,7 @@ final class Proposals {
     }
 
     private Optional<Agreed> await(Predicate<Agreed> wanted) {
-        long deadline = System.nanoTime() + BRIEF.toNanos();
+        long deadline = System.nanoTime() + BUSY_TIMEOUT.toNanos();
         while (true) {
             Optional<Agreed> found;
             try {
@@ -106,7 +106,7 @@ final class Proposals {
             if (found.isPresent() || System.nanoTime() - deadline > 0) {
                 return found;
             }
-            Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
+            Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
         }
     }
 }

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 /** Builds the status report from the status of the node and what only the agent knows. */
 public final class StatusReportBuilder {
     /** Time that a server has to act on an agreement, before that is a problem. */
-    private static final Duration SETTLING = Duration.ofSeconds(2);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
 
     private StatusReportBuilder() {}
 
@@ -186,7 +186,7 @@ public final class StatusReportBuilder {
                                 if (behind.contains(id)
                                         && server.behind()
                                                         .minus(server.silent())
-                                                        .compareTo(SETTLING)
+                                                        .compareTo(SETTLE_TIMEOUT)
                                                 > 0) {
                                     problems.add(id + " has not carried out the last agreement");
                                 }
@@ -205,7 +205,7 @@ public final class StatusReportBuilder {
     private static boolean lacksLease(NodeStatus.ServerStatus server) {
         return server.reached()
                 && !server.leased()
-                && server.since().minus(server.silent()).compareTo(SETTLING) > 0;
+                && server.since().minus(server.silent()).compareTo(SETTLE_TIMEOUT) > 0;
     }
 
     /** Words for a problem of a server; empty where the status says more of it. */

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public record ThisHost(Settings settings, Function<Program, Found> programs) {
     /** Most former configurations that are kept. */
-    private static final int MOST_UNDOS = 10;
+    private static final int MAX_UNDOS = 10;
 
     ServerId self() {
         return settings.self();
@@ -94,6 +94,6 @@ public record ThisHost(Settings settings, Function<Program, Found> programs) {
     /** Keeps a configuration for that command. */
     void keepForUndo(long revision, String text) throws DataDirRefused {
         before(revision).write(TextSanitizer.printableJson(new ConfigEdit(text).text()));
-        before(revision).keepNewest("revision-*.json", MOST_UNDOS);
+        before(revision).keepNewest("revision-*.json", MAX_UNDOS);
     }
 }

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Upkeep implements AutoCloseable {
     /** Pause while something cannot be done yet. */
-    private static final Duration SOON = Duration.ofMillis(250);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
     /** Longest pause while the file is behind, or an order will end. The clock may be set. */
     private static final Duration PERIOD = Duration.ofSeconds(5);
@@ -124,7 +124,7 @@ public final class Upkeep implements AutoCloseable {
     private void look() {
         isWoken.set(false);
         next.cancel(false);
-        Optional<Duration> pause = Optional.of(SOON);
+        Optional<Duration> pause = Optional.of(RETRY_DELAY);
         try {
             Optional<Agreed> agreed = cluster.agreed();
             if (agreed.isEmpty()) {
@@ -171,7 +171,7 @@ public final class Upkeep implements AutoCloseable {
         boolean hasKeys = keys.follow(agreed);
         Optional<Duration> untilOrdersEnd = endOrders(agreed);
         if (!hasKeys || waiting.get() != null) {
-            return Optional.of(SOON);
+            return Optional.of(RETRY_DELAY);
         }
         return untilOrdersEnd.or(() -> Optional.of(PERIOD).filter(it -> !agrees));
     }
@@ -284,7 +284,7 @@ public final class Upkeep implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
-        if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, SOON)) {
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, RETRY_DELAY)) {
             log.debug("a proposal is left without an answer");
         }
     }

@@ -24,7 +24,7 @@ public final class DataDir implements AutoCloseable {
      */
     private static final int TRIAL_BYTES = 4096;
 
-    private static final FileAttribute<Set<PosixFilePermission>> FOR_US_ALONE =
+    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path folder;
@@ -96,7 +96,7 @@ public final class DataDir implements AutoCloseable {
                             + " is a file, not a folder; remove it, or set data_dir to a folder");
         }
         try {
-            Files.createDirectories(path, FOR_US_ALONE);
+            Files.createDirectories(path, OWNER_ONLY);
             return path.toRealPath();
         } catch (IOException e) {
             throw DataDirRefused.of("create data_dir", path, e);
@@ -119,7 +119,7 @@ public final class DataDir implements AutoCloseable {
             StateFile.checkOwner(file);
         }
         try {
-            FileChannel lockFile = FileChannel.open(file, how, FileOps.FOR_US_ALONE);
+            FileChannel lockFile = FileChannel.open(file, how, FileOps.OWNER_ONLY);
             try {
                 if (exclusive) { // Whoever may read the file could lock it.
                     Files.getFileAttributeView(

@@ -43,7 +43,7 @@ public final class DiskWriter implements AutoCloseable {
      * @param stallTimeout after which a write that has not ended is reported as trouble
      */
     record Timeouts(Duration firstPause, Duration longestPause, Duration stallTimeout) {
-        static final Timeouts USUAL =
+        static final Timeouts DEFAULT =
                 new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(5), Duration.ofSeconds(1));
     }
 
@@ -81,7 +81,7 @@ public final class DiskWriter implements AutoCloseable {
      */
     public DiskWriter(
             StateFile file, Executor executor, LongConsumer onDurable, Consumer<Throwable> broken) {
-        this(file::store, file.path().toString(), executor, onDurable, broken, Timeouts.USUAL);
+        this(file::store, file.path().toString(), executor, onDurable, broken, Timeouts.DEFAULT);
     }
 
     DiskWriter(

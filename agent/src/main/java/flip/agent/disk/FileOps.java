@@ -21,7 +21,7 @@ interface FileOps {
      */
     String PRIVATE = "rw-------";
 
-    FileAttribute<Set<PosixFilePermission>> FOR_US_ALONE =
+    FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(PRIVATE));
 
     /** Most bytes of one write. Java copies them to memory outside the heap, which is scarce. */
@@ -48,7 +48,7 @@ interface FileOps {
                             FileChannel.open(
                                     file,
                                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                    FOR_US_ALONE)) {
+                                    OWNER_ONLY)) {
                         int at = 0;
                         while (at < content.length) {
                             at +=

@@ -21,7 +21,7 @@ import java.util.Set;
 /** A private text file beside the state file. A crash leaves the old text or the new one. */
 public record SideFile(Path path) {
     /** Longest text: more than any configuration file has. */
-    private static final int LIMIT_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     /**
      * Reads the text; empty if there is no such file. A link, or a file of another user, is
@@ -31,7 +31,7 @@ public record SideFile(Path path) {
         DataDir.checkPlain(path);
         StateFile.checkOwner(path);
         try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(new String(in.readNBytes(LIMIT_BYTES), StandardCharsets.UTF_8));
+            return Optional.of(new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateFile implements AutoCloseable {
     /** Length of the longest payload. */
-    public static final int LIMIT_PAYLOAD_BYTES = StateFileFormat.LIMIT_PAYLOAD_BYTES;
+    public static final int MAX_PAYLOAD_BYTES = StateFileFormat.MAX_PAYLOAD_BYTES;
 
     static final String NAME = "promise";
     private static final String PROGRAMS_NAME = "programs";
@@ -33,7 +33,7 @@ public final class StateFile implements AutoCloseable {
     static final String ASIDE_PREFIX = "promise.aside-";
 
     /** Limit on files that were set aside. An operator should have looked long before. */
-    private static final int LIMIT_ASIDE = 1000;
+    private static final int MAX_ASIDE = 1000;
 
     private static final Logger log = LoggerFactory.getLogger(StateFile.class);
 
@@ -136,11 +136,11 @@ public final class StateFile implements AutoCloseable {
     private static StateFileContent load(Path file) throws DataDirRefused {
         DataDir.checkPlain(file);
         try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            if (Files.size(file) > StateFileFormat.LIMIT_FILE_BYTES) {
+            if (Files.size(file) > StateFileFormat.MAX_FILE_BYTES) {
                 return new StateFileContent.Damaged(
-                        "it is too long: more than " + StateFileFormat.LIMIT_FILE_BYTES + " bytes");
+                        "it is too long: more than " + StateFileFormat.MAX_FILE_BYTES + " bytes");
             }
-            return StateFileFormat.decode(in.readNBytes(StateFileFormat.LIMIT_FILE_BYTES));
+            return StateFileFormat.decode(in.readNBytes(StateFileFormat.MAX_FILE_BYTES));
         } catch (NoSuchFileException e) {
             return new StateFileContent.Absent();
         } catch (IOException e) {
@@ -254,7 +254,7 @@ public final class StateFile implements AutoCloseable {
     }
 
     private Path freeName() throws DataDirRefused {
-        for (int number = 1; number <= LIMIT_ASIDE; number++) {
+        for (int number = 1; number <= MAX_ASIDE; number++) {
             Path candidate = dataDir.file(ASIDE_PREFIX + number);
             if (Files.notExists(candidate, LinkOption.NOFOLLOW_LINKS)) {
                 return candidate;
@@ -264,7 +264,7 @@ public final class StateFile implements AutoCloseable {
                 "cannot set aside "
                         + file
                         + ": "
-                        + LIMIT_ASIDE
+                        + MAX_ASIDE
                         + " files were set aside already; check the disk, then remove them");
     }
 }

@@ -14,23 +14,20 @@ final class StateFileFormat {
     static final int VERSION = 1;
 
     /** Length of the longest payload. */
-    static final int LIMIT_PAYLOAD_BYTES = Wire.LONGEST_STATE;
+    static final int MAX_PAYLOAD_BYTES = Wire.MAX_STATE_BYTES;
 
     static final int HEADER_BYTES = 16;
     static final int CHECKSUM_BYTES = 4;
-    static final int LIMIT_FILE_BYTES = HEADER_BYTES + LIMIT_PAYLOAD_BYTES + CHECKSUM_BYTES;
+    static final int MAX_FILE_BYTES = HEADER_BYTES + MAX_PAYLOAD_BYTES + CHECKSUM_BYTES;
 
     private static final byte[] MAGIC = "FLIPPROM".getBytes(StandardCharsets.US_ASCII);
 
     private StateFileFormat() {}
 
     static byte[] encode(byte[] payload) {
-        if (payload.length > LIMIT_PAYLOAD_BYTES) {
+        if (payload.length > MAX_PAYLOAD_BYTES) {
             throw new IllegalArgumentException(
-                    "the state has at most "
-                            + LIMIT_PAYLOAD_BYTES
-                            + " bytes, not "
-                            + payload.length);
+                    "the state has at most " + MAX_PAYLOAD_BYTES + " bytes, not " + payload.length);
         }
         ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + payload.length + CHECKSUM_BYTES);
         file.put(MAGIC).putInt(VERSION).putInt(payload.length).put(payload);

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 final class AnswerLimit {
     /** Number of looks for an answer that is due at once. */
-    private static final int LOOKS = 5;
+    private static final int POLLS = 5;
 
     private final Duration length;
     private final int looks;
@@ -31,7 +31,7 @@ final class AnswerLimit {
 
     /** Limit for an answer that is due at once, unless an earlier run is still carried out. */
     static AnswerLimit prompt(Duration length, boolean atOnce, long nowNanos) {
-        return new AnswerLimit(length, LOOKS, atOnce, nowNanos);
+        return new AnswerLimit(length, POLLS, atOnce, nowNanos);
     }
 
     private long pauseNanos() {

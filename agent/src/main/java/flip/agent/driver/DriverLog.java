@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /** Writes lines of a driver that answer nothing to the log, and limits their number. */
 final class DriverLog {
-    static final int MOST_LINES = 50;
+    static final int MAX_LINES = 50;
     private static final Duration PERIOD = Duration.ofSeconds(10);
     private static final Logger log = LoggerFactory.getLogger("flip.output");
 
@@ -43,13 +43,13 @@ final class DriverLog {
 
     private boolean hasPlace() {
         int count = lines.happens(System.nanoTime());
-        if (count == MOST_LINES + 1) {
+        if (count == MAX_LINES + 1) {
             log.warn(
                     "{} says more than {} lines in {} s: the others are dropped",
                     name,
-                    MOST_LINES,
+                    MAX_LINES,
                     PERIOD.toSeconds());
         }
-        return count <= MOST_LINES;
+        return count <= MAX_LINES;
     }
 }

@@ -91,10 +91,10 @@ public sealed interface DriverMessage {
     /** Line that is in no protocol. */
     record Strange(String line) implements DriverMessage {}
 
-    int LONGEST_SHOWN = 200;
+    int MAX_SHOWN_LENGTH = 200;
 
     /** Pattern of a list of contacts. */
-    String CONTACTS = "[0-9a-f:., ]{1," + Message.Contacts.LONGEST + "}";
+    String CONTACTS = "[0-9a-f:., ]{1," + Message.Contacts.MAX_BYTES + "}";
 
     /** Pattern of one kind of line, and the message that such a line is. */
     record Syntax(Pattern pattern, Function<Matcher, DriverMessage> message) {
@@ -171,7 +171,8 @@ public sealed interface DriverMessage {
 
     /** Text for the log: short, and printable. */
     static String shown(String text) {
-        return TextSanitizer.printable(text.substring(0, Math.min(text.length(), LONGEST_SHOWN)));
+        return TextSanitizer.printable(
+                text.substring(0, Math.min(text.length(), MAX_SHOWN_LENGTH)));
     }
 
     /** Writes each byte that is not visible ASCII, and %, as % and two digits. */

@@ -29,19 +29,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class DriverProcess {
     /** Longest line of the protocol, as docs/reference/driver.md says. The rest is cut off. */
-    static final int LONGEST_LINE_BYTES = 1 << 20;
+    static final int MAX_LINE_BYTES = 1 << 20;
 
     /** Longest line on standard error. */
-    private static final int LONGEST_COMPLAINT_BYTES = 1024;
+    private static final int MAX_COMPLAINT_BYTES = 1024;
 
     /**
      * Most lines that the process has not read: a few for each datum that one server can sensibly
      * hold.
      */
-    private static final int MOST_UNREAD = 50_000;
+    private static final int MAX_UNREAD = 50_000;
 
     /** Time for the last output of an ended process. */
-    private static final long LAST_WORDS_MILLIS = 1000;
+    private static final long DRAIN_TIMEOUT_MILLIS = 1000;
 
     /** Time to end by itself after its input was closed or its output ended. Then it is killed. */
     static final Duration GRACE = Duration.ofSeconds(2);
@@ -52,7 +52,7 @@ public final class DriverProcess {
 
     private final Process process;
     private final Optional<Path> lock;
-    private final BlockingQueue<String> unwritten = new LinkedBlockingQueue<>(MOST_UNREAD);
+    private final BlockingQueue<String> unwritten = new LinkedBlockingQueue<>(MAX_UNREAD);
 
     /** Wakes the thread that writes. */
     private final Semaphore flushes = new Semaphore(0);
@@ -171,7 +171,7 @@ public final class DriverProcess {
     }
 
     private void readAnswers(Listener listener) {
-        read(process.getInputStream(), LONGEST_LINE_BYTES, line -> listener.said(this, line));
+        read(process.getInputStream(), MAX_LINE_BYTES, line -> listener.said(this, line));
         closeInput(); // Who says nothing any more is asked for nothing any more.
         try {
             if (!awaitEnd(GRACE.toMillis())) {
@@ -183,11 +183,11 @@ public final class DriverProcess {
     }
 
     private void readComplaints(Listener listener) {
-        read(process.getErrorStream(), LONGEST_COMPLAINT_BYTES, listener::complained);
+        read(process.getErrorStream(), MAX_COMPLAINT_BYTES, listener::complained);
     }
 
     private static void read(InputStream stream, int longest, Consumer<String> sink) {
-        byte[] line = new byte[Math.min(longest, LONGEST_COMPLAINT_BYTES)];
+        byte[] line = new byte[Math.min(longest, MAX_COMPLAINT_BYTES)];
         int length = 0;
         try (InputStream in = new BufferedInputStream(stream)) {
             for (int next = in.read(); next >= 0; next = in.read()) {
@@ -210,7 +210,7 @@ public final class DriverProcess {
     private void awaitEnd(Thread reader, Listener listener) {
         try {
             int exitCode = process.waitFor();
-            reader.join(LAST_WORDS_MILLIS);
+            reader.join(DRAIN_TIMEOUT_MILLIS);
             unwritten.offer(END);
             flush();
             listener.ended(this, exitCode);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class DriverRegistry implements AutoCloseable {
 
     /** Time for the release of everything when the agent ends without a release before. */
-    private static final Duration END_LIMIT = Duration.ofSeconds(5);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
@@ -155,7 +155,7 @@ public final class DriverRegistry implements AutoCloseable {
         synchronized (this) {
             drivers.values().forEach(driver -> driver.close(Driver::close).ifPresent(ending::add));
         }
-        long end = System.nanoTime() + END_LIMIT.toNanos();
+        long end = System.nanoTime() + END_TIMEOUT.toNanos();
         try {
             for (DriverProcess each : ending) {
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());

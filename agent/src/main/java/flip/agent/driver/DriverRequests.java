@@ -32,7 +32,7 @@ final class DriverRequests {
     }
 
     boolean isFull() {
-        return waiting.size() >= ScriptRunner.MOST_WAITING;
+        return waiting.size() >= ScriptRunner.MAX_WAITING;
     }
 
     boolean isAnyWaiting() {

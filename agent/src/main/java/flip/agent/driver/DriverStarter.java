@@ -29,7 +29,7 @@ public final class DriverStarter {
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-    private static final int LONGEST_FILE_NAME = 200;
+    private static final int MAX_FILE_NAME_LENGTH = 200;
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final String name;
@@ -165,9 +165,9 @@ public final class DriverStarter {
                         .replace("+", "%20")
                         .replace("*", "%2A")
                         .replaceFirst("^-", "%2D");
-        if (spelled.length() > LONGEST_FILE_NAME) {
+        if (spelled.length() > MAX_FILE_NAME_LENGTH) {
             spelled =
-                    spelled.substring(0, LONGEST_FILE_NAME)
+                    spelled.substring(0, MAX_FILE_NAME_LENGTH)
                             + "-"
                             + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
         }

@@ -5,13 +5,13 @@ import java.time.Duration;
 /** Pause before the next process of a resident program. It grows while no process lasts. */
 final class RestartBackoff {
     /** A process that was ready for longer has not failed. */
-    private static final Duration FINE = Duration.ofSeconds(10);
+    private static final Duration RESET_AFTER = Duration.ofSeconds(10);
 
-    private static final Duration FIRST = Duration.ofMillis(100);
-    private static final int MOST_DOUBLINGS = 8;
+    private static final Duration INITIAL_DELAY = Duration.ofMillis(100);
+    private static final int MAX_DOUBLINGS = 8;
 
     /** Longest pause where data may wait for their release. */
-    private static final Duration SHORT = Duration.ofMillis(200);
+    private static final Duration MAX_URGENT_DELAY = Duration.ofMillis(200);
 
     private int failures;
 
@@ -19,7 +19,7 @@ final class RestartBackoff {
      * Notes that a process has ended after being ready for so long, or that none could be started.
      */
     void ended(Duration ready) {
-        failures = ready.compareTo(FINE) > 0 ? 0 : failures + 1;
+        failures = ready.compareTo(RESET_AFTER) > 0 ? 0 : failures + 1;
     }
 
     /** The next process is needed at once. */
@@ -36,7 +36,7 @@ final class RestartBackoff {
         Duration pause =
                 failures == 0
                         ? Duration.ZERO
-                        : FIRST.multipliedBy(1L << Math.min(failures - 1, MOST_DOUBLINGS));
-        return isShort && pause.compareTo(SHORT) > 0 ? SHORT : pause;
+                        : INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
+        return isShort && pause.compareTo(MAX_URGENT_DELAY) > 0 ? MAX_URGENT_DELAY : pause;
     }
 }

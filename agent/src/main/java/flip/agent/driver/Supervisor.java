@@ -24,7 +24,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private static final long VERSION = 1;
 
     /** Most lines in a second that no protocol has. A process that writes more is replaced. */
-    private static final int MOST_STRANGE = 1000;
+    private static final int MAX_UNKNOWN_LINES = 1000;
 
     /** Number of reported waits for each line in the log. The first line is the third. */
     private static final int WAITS_PER_LINE = 20;
@@ -316,7 +316,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         DriverMessage message = DriverMessage.of(line); // Without the lock: a line may be long.
         if (!heard(from, message)) {
             output.strange(line);
-            if (strange.happens(System.nanoTime()) > MOST_STRANGE) {
+            if (strange.happens(System.nanoTime()) > MAX_UNKNOWN_LINES) {
                 babbles(from);
             }
         }
@@ -371,7 +371,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         if (isCurrent(which) && phase != Phase.ENDING) {
             replace(
                     "says more than %d lines a second that are not understood"
-                            .formatted(MOST_STRANGE),
+                            .formatted(MAX_UNKNOWN_LINES),
                     false);
             step();
         }

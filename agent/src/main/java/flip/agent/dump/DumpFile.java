@@ -24,7 +24,7 @@ final class DumpFile {
     static final String FORMAT = "flip-dump 4";
 
     /** Prefix of each line with a call that the node made in a step. */
-    static final String ASKED = "> ";
+    static final String CALL_PREFIX = "> ";
 
     /** Line after a step that did not end. */
     static final String UNFINISHED = "unfinished";
@@ -105,8 +105,8 @@ final class DumpFile {
             Event event = words.next(Event.class);
             List<String> asked = new ArrayList<>();
             line = line(in);
-            while (line.startsWith(ASKED)) {
-                asked.add(line.substring(ASKED.length()));
+            while (line.startsWith(CALL_PREFIX)) {
+                asked.add(line.substring(CALL_PREFIX.length()));
                 line = line(in);
             }
             boolean finished = !line.equals(UNFINISHED);

@@ -22,10 +22,10 @@ public final class StepRecorder {
      * Enough for hours of a small cluster, compressed. More would take heap that the agent itself
      * needs: it has 128 MB.
      */
-    private static final int LIMIT_BYTES = 1024 * 1024;
+    private static final int MAX_BYTES = 1024 * 1024;
 
     /** Most heartbeats that wait to be written. One by one, they would cost four times as much. */
-    private static final int MOST_UNWRITTEN = 64;
+    private static final int MAX_UNWRITTEN = 64;
 
     private final int limitBytes;
 
@@ -40,7 +40,7 @@ public final class StepRecorder {
     private record Step(Moment now, Event event, List<WorldCall> calls) {
         /** Whether this is a tick, a ping or an answer. Other steps may take megabytes. */
         boolean isHeartbeat() {
-            return calls.size() < MOST_UNWRITTEN
+            return calls.size() < MAX_UNWRITTEN
                     && (event instanceof Event.Ticked
                             || (event instanceof Event.Received received
                                     && (received.message().body() instanceof Message.Ping
@@ -49,7 +49,7 @@ public final class StepRecorder {
     }
 
     public StepRecorder() {
-        this(LIMIT_BYTES);
+        this(MAX_BYTES);
     }
 
     StepRecorder(int limitBytes) {
@@ -91,7 +91,7 @@ public final class StepRecorder {
         Step step = openStep.orElseThrow();
         openStep = Optional.empty();
         unwritten.add(step);
-        if (!step.isHeartbeat() || unwritten.size() == MOST_UNWRITTEN) {
+        if (!step.isHeartbeat() || unwritten.size() == MAX_UNWRITTEN) {
             flush();
         }
     }
@@ -106,7 +106,7 @@ public final class StepRecorder {
         out.print(step.now().since(from).toNanos() + " ");
         LineWords.write(step.event(), out);
         out.print('\n');
-        step.calls().forEach(call -> out.print(DumpFile.ASKED + call.line() + "\n"));
+        step.calls().forEach(call -> out.print(DumpFile.CALL_PREFIX + call.line() + "\n"));
     }
 
     /**

@@ -28,7 +28,7 @@ record WorldCall(Method method, List<Object> arguments) {
     private static final List<String> ROUTINE = List.of("send", "hand-over");
 
     /** Most characters of an argument in a line. A checksum stands for the rest. */
-    private static final int LONGEST = 150;
+    private static final int MAX_LENGTH = 150;
 
     /** Makes a world that only passes on each call. */
     static World world(Consumer<WorldCall> calls) {
@@ -104,9 +104,11 @@ record WorldCall(Method method, List<Object> arguments) {
         // A record's own text is slow: Java generates its code at the first call, in a failover.
         String text =
                 TextSanitizer.printable(shown(argument).replace('\n', ' ').replace('\r', ' '));
-        return text.length() <= LONGEST
+        return text.length() <= MAX_LENGTH
                 ? text
-                : text.substring(0, LONGEST) + "... " + sum(text.getBytes(StandardCharsets.UTF_8));
+                : text.substring(0, MAX_LENGTH)
+                        + "... "
+                        + sum(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String sum(byte[] bytes) {

@@ -11,7 +11,7 @@ final class CheckState {
      * Equal results in a row after which a check may be undecided again. So one that fails now and
      * then does not cause a view each time.
      */
-    private static final int STEADY = 10;
+    private static final int STABLE_RESULTS = 10;
 
     private boolean tried;
     private boolean passing;
@@ -19,7 +19,7 @@ final class CheckState {
     /** Results in a row that speak against {@link #passing}, and that speak for it. */
     private int against;
 
-    private int steady = STEADY;
+    private int steady = STABLE_RESULTS;
     private String reason = "";
     private final String system;
     private final HealthCheck check;
@@ -35,12 +35,12 @@ final class CheckState {
             reason = check + ": " + failure.get();
         }
         if (tried && failure.isEmpty() == passing) {
-            steady = against > 0 ? 0 : Math.min(STEADY, steady + 1);
+            steady = against > 0 ? 0 : Math.min(STABLE_RESULTS, steady + 1);
             against = 0;
         } else if (!tried || ++against >= (passing ? check.fall() : check.rise())) {
             passing = failure.isEmpty();
             against = 0;
-            steady = STEADY;
+            steady = STABLE_RESULTS;
         }
         tried = true;
         Fitness fitness = fitness();
@@ -49,7 +49,7 @@ final class CheckState {
     }
 
     private Fitness fitness() {
-        boolean undecided = against > 0 && steady == STEADY;
+        boolean undecided = against > 0 && steady == STABLE_RESULTS;
         if (passing) {
             return undecided ? Fitness.FALLING : Fitness.FIT;
         }

@@ -26,9 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class HttpsChecks {
     /** Time for the start, and for an answer after its timeout. Then the process is killed. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final List<String> SMALL =
+    private static final List<String> JVM_OPTIONS =
             List.of(
                     "-Xms4m",
                     "-Xmx32m",
@@ -56,7 +56,7 @@ final class HttpsChecks {
                 .splitToStream(javaOptions)
                 .filter(it -> it.startsWith("-D"))
                 .forEach(command::add);
-        command.addAll(SMALL);
+        command.addAll(JVM_OPTIONS);
         command.addAll(
                 List.of("-cp", System.getProperty("java.class.path"), HttpsWorker.class.getName()));
     }
@@ -65,7 +65,7 @@ final class HttpsChecks {
     Optional<String> prepare() {
         try {
             Worker present = started();
-            return present.await(present.ready, PATIENCE);
+            return present.await(present.ready, TIMEOUT);
         } catch (IOException e) {
             return Optional.of("the process for https cannot start: " + e.getMessage());
         }
@@ -115,7 +115,7 @@ final class HttpsChecks {
                 String line = id + " " + timeout.toMillis() + " " + url + "\n";
                 process.getOutputStream().write(line.getBytes(StandardCharsets.UTF_8));
                 process.getOutputStream().flush();
-                return ended ? Optional.of(ENDED) : await(answer, timeout.plus(PATIENCE));
+                return ended ? Optional.of(ENDED) : await(answer, timeout.plus(TIMEOUT));
             } catch (IOException e) {
                 return Optional.of(ENDED);
             } finally {

@@ -28,7 +28,7 @@ final class HttpsWorker {
     /** Id of the first answer, which says that the program is ready. */
     static final long READY = 0;
 
-    private static final int LONGEST_REASON = 500;
+    private static final int MAX_REASON_LENGTH = 500;
 
     private HttpsWorker() {}
 
@@ -80,7 +80,10 @@ final class HttpsWorker {
     private static void answer(String id, Optional<String> failure) {
         String reason = failure.map(it -> it.isEmpty() ? "it failed" : it).orElse("");
         System.out.println(
-                id + " " + TextSanitizer.printable(Ascii.truncate(reason, LONGEST_REASON, "...")));
+                id
+                        + " "
+                        + TextSanitizer.printable(
+                                Ascii.truncate(reason, MAX_REASON_LENGTH, "...")));
     }
 
     /** The agent reports the last line, and starts another process at the next try. */

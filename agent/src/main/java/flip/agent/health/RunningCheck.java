@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 /** One health check, which tries again and again on a thread of its own. */
 final class RunningCheck {
     /** Most tries that have not ended. A try may hang for ever, on a disk. */
-    private static final int MOST_OPEN = 8;
+    private static final int MAX_OPEN = 8;
 
-    private final Semaphore open = new Semaphore(MOST_OPEN);
+    private final Semaphore open = new Semaphore(MAX_OPEN);
     private final HealthCheck check;
     private final Supplier<Optional<String>> preparation;
     private final Supplier<Optional<String>> attempt;
@@ -71,7 +71,7 @@ final class RunningCheck {
 
     private Optional<String> tryOnce() {
         if (!open.tryAcquire()) {
-            return Optional.of(MOST_OPEN + " earlier tries still hang");
+            return Optional.of(MAX_OPEN + " earlier tries still hang");
         }
         try {
             return attempt.get();

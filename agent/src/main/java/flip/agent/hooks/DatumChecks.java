@@ -19,9 +19,9 @@ import java.util.Set;
 /** Runs {@code check} for each datum that is held. Only on the event loop. */
 final class DatumChecks {
     /** Most checks of one system at a time. Thousands of processes would stop the host. */
-    private static final int MOST = 64;
+    private static final int MAX_CONCURRENT = 64;
 
-    private static final Duration WAIT = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final Multiset<String> running = HashMultiset.create();
 
@@ -73,8 +73,8 @@ final class DatumChecks {
             planned.remove(run);
             return;
         }
-        if (running.count(name.system()) >= MOST || node.plan().revision().isPaused()) {
-            node.after(WAIT, () -> check(name, run));
+        if (running.count(name.system()) >= MAX_CONCURRENT || node.plan().revision().isPaused()) {
+            node.after(RETRY_DELAY, () -> check(name, run));
             return;
         }
         running.add(name.system());

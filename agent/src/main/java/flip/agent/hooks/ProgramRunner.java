@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  */
 public final class ProgramRunner implements AutoCloseable {
     /** Checks whose children are killed together. A search for each would cost too much. */
-    private static final int SWEPT_TOGETHER = 10;
+    private static final int SWEEP_BATCH_SIZE = 10;
 
     private final BlockingQueue<Long> endedChecks = new LinkedBlockingQueue<>();
     private final ScriptFolders offered;
@@ -173,7 +173,7 @@ public final class ProgramRunner implements AutoCloseable {
     /** A check that leaves a child each time would use up the processes of the host. */
     private void checkEnded(long run) {
         endedChecks.add(run);
-        if (endedChecks.size() >= SWEPT_TOGETHER) {
+        if (endedChecks.size() >= SWEEP_BATCH_SIZE) {
             List<Long> ended = new ArrayList<>();
             endedChecks.drainTo(ended);
             runner().killChildren(ended);

@@ -32,19 +32,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminServer implements AutoCloseable {
     /** Limit on connections: more than there are operators. Each costs a few kilobytes. */
-    static final int LIMIT_CONNECTIONS = 32;
+    static final int MAX_CONNECTIONS = 32;
 
     /** Longest first line. It may name many servers for a plan. */
-    static final int LIMIT_LINE_BYTES = 4096;
+    static final int MAX_LINE_BYTES = 4096;
 
     /** Longest headers of a request. */
-    static final int LIMIT_HEADER_BYTES = 8192;
+    static final int MAX_HEADER_BYTES = 8192;
 
     /** Longest body of a usual request. It may name many lost voters. */
-    static final int LIMIT_BODY_BYTES = 16 * 1024;
+    static final int MAX_BODY_BYTES = 16 * 1024;
 
     /** Longest body with a whole configuration. One connection at a time may send such a body. */
-    static final int LIMIT_LARGE_BODY_BYTES = 1024 * 1024;
+    static final int MAX_LARGE_BODY_BYTES = 1024 * 1024;
 
     /** Silence after which a connection is closed. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
@@ -171,14 +171,14 @@ public final class AdminServer implements AutoCloseable {
             private final Channel channel;
 
             Bodies(Channel channel) {
-                super(LIMIT_LARGE_BODY_BYTES);
+                super(MAX_LARGE_BODY_BYTES);
                 this.channel = channel;
             }
 
             @Override
             protected boolean isContentLengthInvalid(HttpMessage start, int limit) {
                 if (HttpUtil.isTransferEncodingChunked(start)
-                        || super.isContentLengthInvalid(start, LIMIT_BODY_BYTES)) {
+                        || super.isContentLengthInvalid(start, MAX_BODY_BYTES)) {
                     large = large.filter(Channel::isOpen).or(() -> Optional.of(channel));
                     return !large.get().equals(channel)
                             || super.isContentLengthInvalid(start, limit);
@@ -195,13 +195,13 @@ public final class AdminServer implements AutoCloseable {
         @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on how a close ends.
         protected void initChannel(Channel channel) {
             channel.closeFuture().addListener(closed -> open.decrementAndGet());
-            if (open.incrementAndGet() > LIMIT_CONNECTIONS) {
+            if (open.incrementAndGet() > MAX_CONNECTIONS) {
                 channel.close();
                 return;
             }
             channel.pipeline()
                     .addLast(new ReadTimeoutHandler(IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .addLast(new HttpServerCodec(LIMIT_LINE_BYTES, LIMIT_HEADER_BYTES, 8192))
+                    .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, 8192))
                     .addLast(new Bodies(channel))
                     .addLast(new AdminRequests(source, unread));
         }

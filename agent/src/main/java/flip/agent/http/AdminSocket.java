@@ -30,14 +30,13 @@ final class AdminSocket {
      * @param trusted an absolute path. The folders on the way to it are not checked
      */
     static void prepare(Path socket, Path trusted) throws AdminRefused {
-        if (socket.toString().getBytes(StandardCharsets.UTF_8).length
-                > Settings.LONGEST_SOCKET_BYTES) {
+        if (socket.toString().getBytes(StandardCharsets.UTF_8).length > Settings.MAX_SOCKET_BYTES) {
             throw new AdminRefused(
                     "the path "
                             + socket
                             + " is too long for the management socket; set admin.socket to one of"
                             + " at most "
-                            + Settings.LONGEST_SOCKET_BYTES
+                            + Settings.MAX_SOCKET_BYTES
                             + " bytes");
         }
         Path folder = Optional.ofNullable(socket.toAbsolutePath().getParent()).orElse(socket);

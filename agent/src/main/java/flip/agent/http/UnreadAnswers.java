@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class UnreadAnswers {
     /** Some dumps. One answer is always allowed, however long it is. */
-    private static final int LIMIT_BYTES = 3 * 1024 * 1024;
+    private static final int MAX_BYTES = 3 * 1024 * 1024;
 
     /** Memory of an answer without its body. */
     private static final int OVERHEAD_BYTES = 1024;
@@ -24,7 +24,7 @@ final class UnreadAnswers {
         unread.put(written, bodyBytes + OVERHEAD_BYTES);
         bytes += bodyBytes + OVERHEAD_BYTES;
         written.addListener(done -> remove(written));
-        while (bytes > LIMIT_BYTES && unread.size() > 1) {
+        while (bytes > MAX_BYTES && unread.size() > 1) {
             ChannelFuture oldest = unread.keySet().iterator().next();
             remove(oldest);
             oldest.channel().close();

@@ -37,25 +37,25 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DatagramSockets {
     /** Most datagrams from the shared socket in one turn: enough for 250 servers behind NAT. */
-    static final int MOST_SHARED = 200;
+    static final int MAX_SHARED = 200;
 
     private static final Duration TURN = Duration.ofMillis(100);
 
     /** Most reads of one socket in a row. Then the other sockets and the timers get their time. */
-    private static final int MOST_IN_A_ROW = 32;
+    private static final int MAX_CONSECUTIVE_READS = 32;
 
     /**
      * Most reads of all sockets before the timers get their time. After that, each socket is read
      * only once. Otherwise a flood with the addresses of many servers would delay the end of a
      * lease.
      */
-    static final int MOST_BEFORE_TIMERS = 4 * MOST_IN_A_ROW;
+    static final int MAX_BEFORE_TIMERS = 4 * MAX_CONSECUTIVE_READS;
 
     /**
-     * Most costly forgeries that are opened in {@link #MOST_IN_A_ROW} reads, on the sockets of all
-     * servers together. The count also starts anew whenever the event loop has caught up.
+     * Most costly forgeries that are opened in {@link #MAX_CONSECUTIVE_READS} reads, on the sockets
+     * of all servers together. The count also starts anew whenever the event loop has caught up.
      */
-    static final int MOST_COSTLY_FORGERIES = 4;
+    static final int MAX_COSTLY_FORGERIES = 4;
 
     /** Kernel's receive buffer. It has room for some hundred datagrams, and drops more. */
     private static final int INBOX_BYTES = 256 * 1024;
@@ -82,7 +82,7 @@ final class DatagramSockets {
     private DatagramChannel ofSource;
 
     /** Longer than any datagram of flip, so that an oversized one is noticed. */
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(Sealer.DATAGRAM_LIMIT_BYTES + 1);
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(Sealer.MAX_DATAGRAM_BYTES + 1);
 
     /** Datagrams from the shared socket since the turn began. */
     private int inTurn;
@@ -289,9 +289,9 @@ final class DatagramSockets {
         if (beforeTimers == 0) {
             loop.execute(() -> beforeTimers = 0);
         }
-        int most = beforeTimers < MOST_BEFORE_TIMERS ? MOST_IN_A_ROW : 1;
+        int most = beforeTimers < MAX_BEFORE_TIMERS ? MAX_CONSECUTIVE_READS : 1;
         for (int reads = 0; reads < most; reads++) {
-            if (beforeTimers++ % MOST_IN_A_ROW == 0) {
+            if (beforeTimers++ % MAX_CONSECUTIVE_READS == 0) {
                 costlyForgeries = 0;
             }
             try {
@@ -330,7 +330,7 @@ final class DatagramSockets {
     /** Skips costly datagrams while forged ones queue up. So pings and acks are still read. */
     private void openUnlessBehind(DatagramChannel socket, InetSocketAddress from, byte[] datagram) {
         boolean costly = payloadIntake.isCostly(datagram);
-        if (costly && costlyForgeries >= MOST_COSTLY_FORGERIES && abused.contains(socket)) {
+        if (costly && costlyForgeries >= MAX_COSTLY_FORGERIES && abused.contains(socket)) {
             counts.count(NetworkEvent.SKIPPED, from);
         } else if (!payloadIntake.received(from, datagram) && costly) {
             costlyForgeries++;
@@ -344,7 +344,7 @@ final class DatagramSockets {
             turnNanos = now;
             inTurn = 0;
         }
-        return ++inTurn >= MOST_SHARED;
+        return ++inTurn >= MAX_SHARED;
     }
 
     private void pause(SelectionKey key) {

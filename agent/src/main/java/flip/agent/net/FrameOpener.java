@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class FrameOpener {
     /** Memory of the frames that wait: from all servers together, and from all strangers. */
-    static final int LIMIT_WAITING_BYTES = 2 * Sealer.FRAME_LIMIT_BYTES;
+    static final int MAX_WAITING_BYTES = 2 * Sealer.MAX_FRAME_BYTES;
 
     /** Least weight of a frame. It bounds the number of short ones. */
-    private static final int LEAST_BYTES = 4096;
+    private static final int MIN_BYTES = 4096;
 
     /** Frames are opened together until they weigh this much. */
     private static final int BATCH_BYTES = 64 * 1024;
@@ -50,7 +50,7 @@ final class FrameOpener {
     @SuppressWarnings("ArrayRecordComponent") // Never compared, and too long to copy.
     private record Frame(InetSocketAddress from, byte[] sealed) {
         int weightBytes() {
-            return Math.max(LEAST_BYTES, sealed.length);
+            return Math.max(MIN_BYTES, sealed.length);
         }
     }
 
@@ -71,7 +71,7 @@ final class FrameOpener {
         Deque<Frame> waiting = ofServer ? ofServers : ofStrangers;
         Frame frame = new Frame(from, sealed);
         if (waiting.stream().mapToInt(Frame::weightBytes).sum() + frame.weightBytes()
-                > LIMIT_WAITING_BYTES) {
+                > MAX_WAITING_BYTES) {
             return false;
         }
         waiting.add(frame);
@@ -112,7 +112,7 @@ final class FrameOpener {
         try {
             List<OpenResult> results =
                     batch.stream()
-                            .map(it -> used.open(it.sealed(), Sealer.FRAME_LIMIT_BYTES))
+                            .map(it -> used.open(it.sealed(), Sealer.MAX_FRAME_BYTES))
                             .toList();
             return () -> deliver(batch, results, used);
         } catch (RuntimeException | Error fault) {

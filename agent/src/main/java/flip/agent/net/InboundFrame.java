@@ -37,7 +37,7 @@ final class InboundFrame {
         if (announced < Sealer.OVERHEAD_BYTES) {
             return Progress.TOO_SHORT;
         }
-        if (announced > Sealer.FRAME_LIMIT_BYTES) {
+        if (announced > Sealer.MAX_FRAME_BYTES) {
             return Progress.TOO_LONG;
         }
         int part = (int) Math.min(announced - filled, from.readableBytes());

@@ -30,21 +30,21 @@ import java.util.function.Predicate;
 // The result of a close or a write is checked where it matters. Elsewhere the close future tells.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class InboundTransfers extends ChannelInitializer<SocketChannel> {
-    static final int LIMIT_CONNECTIONS = 64;
+    static final int MAX_CONNECTIONS = 64;
 
     /**
      * Memory of all connections: three of the longest frames, at most two of them from one source.
      */
-    static final int LIMIT_HELD_BYTES = 3 * Sealer.FRAME_LIMIT_BYTES;
+    static final int MAX_HELD_BYTES = 3 * Sealer.MAX_FRAME_BYTES;
 
     /**
      * Most bytes in a second from one server, and from all strangers together. To open a megabyte
      * takes 50 ms of a core.
      */
-    static final int LIMIT_BYTES_A_SECOND = 4 * Sealer.FRAME_LIMIT_BYTES;
+    static final int MAX_BYTES_PER_SECOND = 4 * Sealer.MAX_FRAME_BYTES;
 
     /** Most bytes from one connection before the other sockets and the timers get their time. */
-    private static final int MOST_IN_A_ROW_BYTES = 16 * 1024;
+    private static final int MAX_CONSECUTIVE_BYTES = 16 * 1024;
 
     private final FrameOpener frameOpener;
     private final NetworkEventLog counts;
@@ -109,9 +109,8 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
                     alike.stream()
                             .filter(other -> Arrays.equals(other.source, arrival.source))
                             .toList();
-            boolean isSourceOver =
-                    exceeds(ofSource, LIMIT_CONNECTIONS / 2, LIMIT_HELD_BYTES / 3 * 2);
-            if (!isSourceOver && !exceeds(alike, LIMIT_CONNECTIONS, LIMIT_HELD_BYTES)) {
+            boolean isSourceOver = exceeds(ofSource, MAX_CONNECTIONS / 2, MAX_HELD_BYTES / 3 * 2);
+            if (!isSourceOver && !exceeds(alike, MAX_CONNECTIONS, MAX_HELD_BYTES)) {
                 return;
             }
             Arrival oldest = (isSourceOver ? ofSource : alike).get(0);
@@ -128,7 +127,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
         }
         Optional<InetAddress> server =
                 arrival.ofServer ? Optional.of(arrival.from.getAddress()) : Optional.empty();
-        return bytes.merge(server, more, Long::sum) > LIMIT_BYTES_A_SECOND;
+        return bytes.merge(server, more, Long::sum) > MAX_BYTES_PER_SECOND;
     }
 
     private static boolean exceeds(Collection<Arrival> arrivals, int connections, int bytes) {
@@ -154,7 +153,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
                         });
         channel.config()
                 .setRecvByteBufAllocator(
-                        new FixedRecvByteBufAllocator(MOST_IN_A_ROW_BYTES).maxMessagesPerRead(1));
+                        new FixedRecvByteBufAllocator(MAX_CONSECUTIVE_BYTES).maxMessagesPerRead(1));
         channel.pipeline().addLast(arrival);
     }
 

@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class KeyRing {
     /** Most keys. A change needs two. Each key costs time to try. */
-    public static final int LIMIT_KEYS = 8;
+    public static final int MAX_KEYS = 8;
 
     private static final String HMAC = "HmacSHA256";
     private static final byte[] EXTRACT_SALT = ascii("flip sealing 1");
@@ -31,9 +31,9 @@ public final class KeyRing {
     }
 
     public static KeyRing of(List<String> secrets) {
-        if (secrets.isEmpty() || secrets.size() > LIMIT_KEYS) {
+        if (secrets.isEmpty() || secrets.size() > MAX_KEYS) {
             throw new IllegalArgumentException(
-                    "a key ring holds 1 to " + LIMIT_KEYS + " keys, not " + secrets.size());
+                    "a key ring holds 1 to " + MAX_KEYS + " keys, not " + secrets.size());
         }
         List<Key> keys = new ArrayList<>();
         for (String secret : secrets) {

@@ -22,7 +22,7 @@ final class NetworkEventLog {
     static final Duration PERIOD = Duration.ofMinutes(1);
 
     /** Most addresses in a line. A flood of forged ones must not fill the log. */
-    static final int LIMIT_NAMED = 3;
+    static final int MAX_NAMED = 3;
 
     private final LongSupplier nanoTime;
     private final Consumer<String> log;
@@ -86,7 +86,7 @@ final class NetworkEventLog {
         void add(InetSocketAddress peer, long now) {
             firstAt = count == 0 ? now : firstAt;
             count++;
-            if (named.size() < LIMIT_NAMED) {
+            if (named.size() < MAX_NAMED) {
                 named.add(name(peer));
             } else if (!others) {
                 others = !named.contains(name(peer));

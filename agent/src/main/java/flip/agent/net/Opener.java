@@ -24,7 +24,7 @@ public final class Opener {
      * Most keys of senders that are kept: more than a large cluster has processes. A forgotten key
      * is derived again.
      */
-    static final int LIMIT_SUB_KEYS = 256;
+    static final int MAX_SUB_KEYS = 256;
 
     private KeyRing keys;
     private final Cipher cipher = Envelope.cipher();
@@ -118,7 +118,7 @@ public final class Opener {
 
     private void remember(ByteBuffer sender, SecretKey subKey) {
         subKeys.put(sender, subKey);
-        if (subKeys.size() > LIMIT_SUB_KEYS) {
+        if (subKeys.size() > MAX_SUB_KEYS) {
             subKeys.remove(subKeys.keySet().iterator().next());
         }
     }

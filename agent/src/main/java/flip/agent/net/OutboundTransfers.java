@@ -27,16 +27,16 @@ import java.util.function.Function;
 // The result of a close or a write is checked where it matters. Elsewhere the close future tells.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class OutboundTransfers {
-    static final int LIMIT_TRANSFERS = 64;
+    static final int MAX_TRANSFERS = 64;
 
     /**
      * Most transfers to one server. A server that accepts connections but reads nothing must not
      * take the places of the others.
      */
-    static final int LIMIT_TRANSFERS_PER_SERVER = 4;
+    static final int MAX_TRANSFERS_PER_SERVER = 4;
 
     /** Memory of all transfers to servers: two of the longest frames. One server may take half. */
-    static final int LIMIT_HELD_BYTES = 2 * Sealer.FRAME_LIMIT_BYTES;
+    static final int MAX_HELD_BYTES = 2 * Sealer.MAX_FRAME_BYTES;
 
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -72,10 +72,10 @@ final class OutboundTransfers {
         List<Transfer> alike =
                 underWay.keySet().stream().filter(it -> it.listed == listed).toList();
         List<Transfer> toServer = alike.stream().filter(it -> !listed || it.to.equals(to)).toList();
-        if (alike.size() >= LIMIT_TRANSFERS
-                || heldBytes(alike) + bytes > LIMIT_HELD_BYTES
-                || toServer.size() >= LIMIT_TRANSFERS_PER_SERVER
-                || heldBytes(toServer) + bytes > LIMIT_HELD_BYTES / 2) {
+        if (alike.size() >= MAX_TRANSFERS
+                || heldBytes(alike) + bytes > MAX_HELD_BYTES
+                || toServer.size() >= MAX_TRANSFERS_PER_SERVER
+                || heldBytes(toServer) + bytes > MAX_HELD_BYTES / 2) {
             counts.count(NetworkEvent.TRANSFER_DROPPED, to);
             return;
         }

@@ -13,14 +13,14 @@ final class OwnAddress {
      * Time for which the host's answer is kept. A question lists all addresses, which takes 10 ms
      * with 3,000 of them. Each failed send asks, and a recorded ping from port 0 causes one.
      */
-    private static final Duration REMEMBERED = Duration.ofSeconds(1);
+    private static final Duration CACHE_TTL = Duration.ofSeconds(1);
 
     private final InetAddress address;
     private final Supplier<Boolean> isHere;
 
     OwnAddress(InetAddress address, Predicate<InetAddress> isOfThisHost) {
         this.address = address;
-        isHere = Suppliers.memoizeWithExpiration(() -> isOfThisHost.test(address), REMEMBERED);
+        isHere = Suppliers.memoizeWithExpiration(() -> isOfThisHost.test(address), CACHE_TTL);
     }
 
     /** Reason why no server can reach this one any more; empty while the host has the address. */

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 /** Border of the agent: opens packets from the network, and passes on the valid ones. */
 final class PayloadIntake {
     /** Room for a sealed ping or ack, whatever the id of its sender. Leases need nothing else. */
-    static final int LONGEST_CHEAP_BYTES = 320;
+    static final int MAX_CHEAP_BYTES = 320;
 
     private final Opener opener;
     private final PayloadReceiver payloadReceiver;
@@ -21,7 +21,7 @@ final class PayloadIntake {
 
     /** Tells whether a datagram costs more than a ping: it is long, or it needs a new key. */
     boolean isCostly(byte[] sealed) {
-        return sealed.length > LONGEST_CHEAP_BYTES || !opener.hasKnownSalt(sealed);
+        return sealed.length > MAX_CHEAP_BYTES || !opener.hasKnownSalt(sealed);
     }
 
     /**
@@ -29,7 +29,7 @@ final class PayloadIntake {
      * first.
      */
     boolean received(InetSocketAddress from, byte[] sealed) {
-        OpenResult openResult = opener.open(sealed, Sealer.DATAGRAM_LIMIT_BYTES);
+        OpenResult openResult = opener.open(sealed, Sealer.MAX_DATAGRAM_BYTES);
         opened(from, Way.DATAGRAM, openResult);
         return openResult instanceof OpenResult.Payload;
     }

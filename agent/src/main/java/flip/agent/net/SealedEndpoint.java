@@ -135,7 +135,7 @@ public final class SealedEndpoint implements AutoCloseable {
         }
         if (to.isUnresolved()) {
             counts.count(NetworkEvent.SEND_FAILED, to);
-        } else if (payload.length > Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES) {
+        } else if (payload.length > Sealer.MAX_DATAGRAM_PAYLOAD_BYTES) {
             outboundTransfers.send(to, payload, listed, sealer);
         } else {
             sendDatagram(to, payload, listed);
@@ -174,10 +174,10 @@ public final class SealedEndpoint implements AutoCloseable {
      * @throws IllegalArgumentException if the payload is too long for one datagram
      */
     public byte[] sealedDatagram(byte[] payload) {
-        if (payload.length > Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES) {
+        if (payload.length > Sealer.MAX_DATAGRAM_PAYLOAD_BYTES) {
             throw new IllegalArgumentException(
                     "one datagram carries at most "
-                            + Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES
+                            + Sealer.MAX_DATAGRAM_PAYLOAD_BYTES
                             + " bytes, not "
                             + payload.length);
         }
@@ -246,7 +246,7 @@ public final class SealedEndpoint implements AutoCloseable {
      * that.
      */
     private static void warmUp(Sealer sealer, Opener opener) {
-        OpenResult openResult = opener.open(sealer.seal(new byte[1]), Sealer.DATAGRAM_LIMIT_BYTES);
+        OpenResult openResult = opener.open(sealer.seal(new byte[1]), Sealer.MAX_DATAGRAM_BYTES);
         if (!(openResult instanceof OpenResult.Payload)) {
             throw new AssertionError("cannot open our own packet: " + openResult);
         }

@@ -33,16 +33,16 @@ public final class Sealer {
     public static final int OVERHEAD_BYTES = Envelope.OVERHEAD_BYTES;
 
     /** Longest sealed datagram. It passes an IPv6 path of minimal MTU without fragments. */
-    public static final int DATAGRAM_LIMIT_BYTES = 1200;
+    public static final int MAX_DATAGRAM_BYTES = 1200;
 
     /** Longest payload that travels as one datagram. */
-    public static final int DATAGRAM_PAYLOAD_LIMIT_BYTES = DATAGRAM_LIMIT_BYTES - OVERHEAD_BYTES;
+    public static final int MAX_DATAGRAM_PAYLOAD_BYTES = MAX_DATAGRAM_BYTES - OVERHEAD_BYTES;
 
     /** Longest sealed frame, which travels over TCP. */
-    public static final int FRAME_LIMIT_BYTES = 1 << 20;
+    public static final int MAX_FRAME_BYTES = 1 << 20;
 
     /** Longest payload. */
-    public static final int PAYLOAD_LIMIT_BYTES = FRAME_LIMIT_BYTES - OVERHEAD_BYTES;
+    public static final int MAX_PAYLOAD_BYTES = MAX_FRAME_BYTES - OVERHEAD_BYTES;
 
     /** Bits of the nonce that the hash gives. The counter has the other 24. */
     private static final int HASH_BITS = 40;
@@ -91,12 +91,9 @@ public final class Sealer {
 
     /** Seals into the beginning of a long enough array, and returns the sealed length. */
     int seal(byte[] payload, byte[] into) {
-        if (payload.length > PAYLOAD_LIMIT_BYTES) {
+        if (payload.length > MAX_PAYLOAD_BYTES) {
             throw new IllegalArgumentException(
-                    "a payload has at most "
-                            + PAYLOAD_LIMIT_BYTES
-                            + " bytes, not "
-                            + payload.length);
+                    "a payload has at most " + MAX_PAYLOAD_BYTES + " bytes, not " + payload.length);
         }
         if (counter == packetsPerSalt) {
             use(drawSalt(new SecureRandom()));

@@ -40,13 +40,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerAddresses implements AutoCloseable {
     /** Most warnings about other addresses of one server. Somebody may send from thousands. */
-    private static final int MOST_WARNINGS = 8;
+    private static final int MAX_WARNINGS = 8;
 
     /** Time between two look-ups. A changed address is found within that time. */
     private static final Duration LOOKUP_PERIOD = Duration.ofSeconds(30);
 
     /** Most look-ups at a time. Each takes a thread. */
-    private static final int MOST_AT_A_TIME = 16;
+    private static final int MAX_CONCURRENT = 16;
 
     private static final ThreadFactory THREADS = Threads.factory("flip-names");
 
@@ -170,7 +170,7 @@ public final class ServerAddresses implements AutoCloseable {
     private void compare(Server server, InetAddress from) {
         InetAddress own = IpAddress.parse(server.host()).orElseThrow().inetAddress();
         if (!own.equals(from)
-                && elsewhere.get(server.id()).size() < MOST_WARNINGS
+                && elsewhere.get(server.id()).size() < MAX_WARNINGS
                 && elsewhere.put(server.id(), from)) {
             log.warn(
                     "{} speaks as server {}, whose address is {}: if it is another machine, stop"
@@ -276,8 +276,8 @@ public final class ServerAddresses implements AutoCloseable {
     private static ThreadPoolExecutor pool() {
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(
-                        MOST_AT_A_TIME,
-                        MOST_AT_A_TIME,
+                        MAX_CONCURRENT,
+                        MAX_CONCURRENT,
                         1,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),

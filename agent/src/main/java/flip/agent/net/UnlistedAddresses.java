@@ -36,10 +36,10 @@ final class UnlistedAddresses {
      * were heard last are kept. The others get an answer, too, at the moment when they send a
      * message.
      */
-    static final int MOST = 64;
+    static final int MAX_SERVERS = 64;
 
     /** Most messages to an address that no roster had, until the next message of its server. */
-    static final int MOST_ANSWERS = 8;
+    static final int MAX_ANSWERS = 8;
 
     /** In the order in which the servers were heard. */
     private final LinkedHashMap<ServerId, Entry> known = new LinkedHashMap<>();
@@ -118,7 +118,7 @@ final class UnlistedAddresses {
         return Optional.ofNullable(known.get(server))
                 .filter(
                         entry ->
-                                entry.answers < MOST_ANSWERS
+                                entry.answers < MAX_ANSWERS
                                         || entry.listed.contains(entry.address.at()))
                 .map(entry -> entry.address.at());
     }
@@ -126,14 +126,14 @@ final class UnlistedAddresses {
     /** Counts a message to a server. */
     void sentTo(ServerId server) {
         Entry entry = known.get(server);
-        if (entry != null && entry.answers < MOST_ANSWERS) {
+        if (entry != null && entry.answers < MAX_ANSWERS) {
             entry.answers++;
         }
     }
 
     private void put(ServerId server, Entry entry) {
         known.put(server, entry);
-        if (known.size() > MOST) {
+        if (known.size() > MAX_SERVERS) {
             Iterator<ServerId> eldest = known.keySet().iterator();
             eldest.next();
             eldest.remove();

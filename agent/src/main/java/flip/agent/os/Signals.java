@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Signals {
     /** Shortest time between two actions. It leaves the processor and the log to other work. */
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(250);
 
     private Signals() {}
 
@@ -58,7 +58,7 @@ public final class Signals {
                 synchronized (waiting) {
                     waiting.set(false);
                     action.run();
-                    LockSupport.parkNanos(PAUSE.toNanos());
+                    LockSupport.parkNanos(MIN_INTERVAL.toNanos());
                 }
             }
         };

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Plugins {
     /** Time to load a jar, and for a call of a listener. */
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger("flip.health");
 
@@ -74,14 +74,14 @@ public final class Plugins {
 
     /** Loads each jar of a folder, with a class loader of its own. */
     public static Plugins load(Path folder) {
-        Plugins plugins = new Plugins(LIMIT);
+        Plugins plugins = new Plugins(TIMEOUT);
         for (String name : Objects.requireNonNullElse(folder.toFile().list(), new String[0])) {
             if (name.endsWith(".jar")) {
-                plugins.call(name, LIMIT, () -> in(folder, name))
+                plugins.call(name, TIMEOUT, () -> in(folder, name))
                         .orElse(Map.of())
                         .forEach(plugins::add);
                 if (plugins.late.remove(name) != null) {
-                    plugins.switchOff(name, "it did not load within " + LIMIT.toSeconds() + " s");
+                    plugins.switchOff(name, "it did not load within " + TIMEOUT.toSeconds() + " s");
                 }
             }
         }
@@ -122,7 +122,7 @@ public final class Plugins {
         if (byName.putIfAbsent(name, plugin) != null) {
             switchOff(name, "two plugins have this name");
         } else if (plugin instanceof Plugin.Listener) {
-            listeners.put(name, Threads.inOrder(ScriptRunner.MOST_WAITING));
+            listeners.put(name, Threads.inOrder(ScriptRunner.MAX_WAITING));
         }
     }
 

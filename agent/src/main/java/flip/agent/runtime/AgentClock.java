@@ -21,10 +21,10 @@ public final class AgentClock {
      * Most attempts at a reading. On a very busy host the next check compares a longer time
      * instead.
      */
-    private static final int MOST_READINGS = 5;
+    private static final int MAX_READINGS = 5;
 
     /** Shortest suspension that the uptime can show, because it has only two decimals. */
-    private static final long LEAST_SLEPT_NANOS = 20_000_000;
+    private static final long MIN_SLEPT_NANOS = 20_000_000;
 
     private final LongSupplier nanoTime;
     private final LongSupplier wallNanos;
@@ -75,7 +75,7 @@ public final class AgentClock {
      * because the host was suspended. Called before each use of a lease.
      */
     boolean wallRanAhead(Duration limit) {
-        for (int reading = 0; reading < MOST_READINGS; reading++) {
+        for (int reading = 0; reading < MAX_READINGS; reading++) {
             long before = nanoTime.getAsLong();
             long wall = wallNanos.getAsLong();
             long after = nanoTime.getAsLong();
@@ -83,7 +83,7 @@ public final class AgentClock {
                 long ahead = wall - wallAt - (after - monotonicAt);
                 wallAt = wall;
                 monotonicAt = before;
-                return (ahead > LEAST_SLEPT_NANOS && wasSuspended()) || ahead > limit.toNanos();
+                return (ahead > MIN_SLEPT_NANOS && wasSuspended()) || ahead > limit.toNanos();
             }
         }
         return false; // The next check compares from the same point.
@@ -96,7 +96,7 @@ public final class AgentClock {
             long up = (long) (Double.parseDouble(Files.readString(uptime).split(" ", 2)[0]) * 1e9);
             long slept = up - before - sleptNanos;
             sleptNanos = up - nanoTime.getAsLong();
-            return slept > LEAST_SLEPT_NANOS;
+            return slept > MIN_SLEPT_NANOS;
         } catch (IOException | NumberFormatException e) {
             return false; // Only the limit counts then, as in a paused virtual machine.
         }

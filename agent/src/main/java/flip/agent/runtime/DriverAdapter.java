@@ -44,7 +44,7 @@ final class DriverAdapter {
     private static final Duration SLACK = Duration.ofMillis(2);
 
     /** Shortest time limit for an answer of a driver. A busy host may delay it by that much. */
-    private static final Duration SHORTEST_ANSWER_LIMIT = Duration.ofMillis(100);
+    private static final Duration MIN_ANSWER_TIMEOUT = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
@@ -110,7 +110,7 @@ final class DriverAdapter {
     private Duration answerLimit() {
         Timing timing = catalog.configuration().timing();
         Duration half = timing.pingTimeout().minus(timing.gossipInterval()).dividedBy(2);
-        return Comparators.max(half, SHORTEST_ANSWER_LIMIT);
+        return Comparators.max(half, MIN_ANSWER_TIMEOUT);
     }
 
     /**

@@ -23,13 +23,13 @@ import java.util.function.Consumer;
  */
 final class Inbox {
     /** Size of a full batch. Results of checks do not count. */
-    private static final int BATCH = 256;
+    private static final int BATCH_SIZE = 256;
 
     /**
      * Limit of the reports that a turn leaves waiting. In an endless flood, the batches grow
      * instead.
      */
-    private static final int MOST_WAITING = 16_384;
+    private static final int MAX_WAITING = 16_384;
 
     /** With more active runs than this, it pays to wait a little for a fuller batch. */
     private static final int MANY_RUNS = 64;
@@ -38,7 +38,7 @@ final class Inbox {
      * Length of that wait. A fuller batch starts more runs at once, so a driver lists the addresses
      * of the host less often.
      */
-    private static final Duration WAIT = Duration.ofMillis(5);
+    private static final Duration BATCH_DELAY = Duration.ofMillis(5);
 
     private final EventLoop loop;
     private final Consumer<Event> node;
@@ -84,7 +84,7 @@ final class Inbox {
         } else {
             events.add(event);
         }
-        plan(activeRuns > MANY_RUNS ? WAIT : Duration.ZERO);
+        plan(activeRuns > MANY_RUNS ? BATCH_DELAY : Duration.ZERO);
     }
 
     private void plan(Duration wait) {
@@ -97,7 +97,7 @@ final class Inbox {
 
     private void turn() {
         List<Event.Report> batch = takeChecks();
-        int size = Math.max(BATCH, events.size() - MOST_WAITING);
+        int size = Math.max(BATCH_SIZE, events.size() - MAX_WAITING);
         for (int i = 0; i < size && events.peek() instanceof Event.Report report; i++) {
             events.remove();
             batch.add(report);

@@ -25,7 +25,7 @@ import java.util.function.Function;
 /** The way from other threads to the node that runs now. It is asked on its own event loop. */
 public final class NodeLink implements ClusterAccess {
     /** Longest wait for the event loop. A command waits for 5 s, and gets the reason. */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(4);
 
     private volatile Optional<RunningNode> running = Optional.empty();
 
@@ -42,7 +42,7 @@ public final class NodeLink implements ClusterAccess {
         try {
             return CompletableFuture.supplyAsync(
                             () -> question.apply(present), present.node()::execute)
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (RejectedExecutionException e) {
             throw new IllegalStateException("the agent is ending", e);

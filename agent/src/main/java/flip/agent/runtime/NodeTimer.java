@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** Wakes the node when something is due, less than a millisecond late. Only on the event loop. */
 final class NodeTimer {
     /** A tick that is later than this means that this process, or the host, has paused. */
-    private static final Duration LATE = Duration.ofMillis(20);
+    private static final Duration PAUSE_THRESHOLD = Duration.ofMillis(20);
 
     private static final long MILLISECOND_NANOS = 1_000_000;
 
@@ -51,7 +51,7 @@ final class NodeTimer {
      * early. The event loop reads between two rounds of tasks.
      */
     private void ended() {
-        if (clock.now().since(dueAt).compareTo(LATE) > 0) {
+        if (clock.now().since(dueAt).compareTo(PAUSE_THRESHOLD) > 0) {
             timer = loop.schedule(this::tick, 1, TimeUnit.MILLISECONDS);
         } else {
             tick();

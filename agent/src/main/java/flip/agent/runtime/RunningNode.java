@@ -44,10 +44,10 @@ public final class RunningNode implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     /** Time for the disk to write the last state. */
-    private static final Duration LAST_WRITE = Duration.ofSeconds(2);
+    private static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Time for which status tells of an address that was missing. */
-    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    private static final Duration WARNING_RETENTION = Duration.ofMinutes(1);
 
     private static final String IN_USE_BEFORE =
             " is on this host already, and stays: flip takes it over when the cluster is formed";
@@ -149,7 +149,7 @@ public final class RunningNode implements AutoCloseable {
             removedNanos.put(name, System.nanoTime());
             node.tell(new Event.Lost(name.system(), name.datum(), "it is not on this host"));
         }
-        removedNanos.values().removeIf(at -> System.nanoTime() - at > REMEMBERED.toNanos());
+        removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
     }
 
     private static Node core(
@@ -223,7 +223,7 @@ public final class RunningNode implements AutoCloseable {
      */
     public boolean stopAndFinishDisk() {
         stop();
-        return node.disk().close(LAST_WRITE);
+        return node.disk().close(FINAL_WRITE_TIMEOUT);
     }
 
     @Override
@@ -232,7 +232,7 @@ public final class RunningNode implements AutoCloseable {
         stop();
         endpoint.close();
         addresses.close();
-        boolean done = node.disk().close(LAST_WRITE);
+        boolean done = node.disk().close(FINAL_WRITE_TIMEOUT);
         log.debug("the last state {}", done ? "is on the disk" : "could not be written");
     }
 

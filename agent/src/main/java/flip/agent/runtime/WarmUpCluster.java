@@ -74,7 +74,7 @@ public final class WarmUpCluster {
     private static final int RESTS = 9;
 
     /** Time limit. On a slow host fewer takeovers must do. */
-    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final Logger log = LoggerFactory.getLogger(WarmUpCluster.class);
 
@@ -100,7 +100,7 @@ public final class WarmUpCluster {
 
     /** Begins to play, on a thread of its own, with a tenth of a processor. */
     public static void begin() {
-        Thread thread = Threads.create("flip-warm-up", () -> play(MOVES, LONGEST, RESTS));
+        Thread thread = Threads.create("flip-warm-up", () -> play(MOVES, TIMEOUT, RESTS));
         thread.setUncaughtExceptionHandler(
                 (where, cause) ->
                         log.warn("the warm-up failed, so the first takeover takes longer", cause));
@@ -249,7 +249,7 @@ public final class WarmUpCluster {
         @Override
         public void send(ServerId to, Message message) {
             OpenResult openResult =
-                    opener.open(sealer.seal(Wire.encode(message)), Sealer.FRAME_LIMIT_BYTES);
+                    opener.open(sealer.seal(Wire.encode(message)), Sealer.MAX_FRAME_BYTES);
             if (!(openResult instanceof OpenResult.Payload payload)) {
                 throw new AssertionError("cannot open our own packet: " + openResult);
             }

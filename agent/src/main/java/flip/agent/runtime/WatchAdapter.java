@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  */
 final class WatchAdapter {
     /** A lease that grew by less than this part of L is not passed on. */
-    private static final int PARTS = 20;
+    private static final int RENEWAL_DIVISOR = 20;
 
     private final AddressWatch watch;
     private final ServerId self;
@@ -103,7 +103,8 @@ final class WatchAdapter {
         Moment now = clock.now();
         Duration length = catalog.configuration().timing().pingTimeout();
         Moment until = quorumLease.get();
-        if (until.isAfter(now) && until.since(announceUntil).toNanos() > length.toNanos() / PARTS) {
+        if (until.isAfter(now)
+                && until.since(announceUntil).toNanos() > length.toNanos() / RENEWAL_DIVISOR) {
             announceUntil = until;
             watch.renew(until.since(now));
         }

@@ -46,7 +46,7 @@ public final class HostProcesses {
      * More than the environment of any run. Each user can give a process one of gigabytes. So this
      * also limits what a search reads of all other users together: a release waits for it (I3).
      */
-    private static final int LONGEST_BYTES = 512 * 1024;
+    private static final int MAX_BYTES = 512 * 1024;
 
     /**
      * Longest wait for the processes of other users. One that hangs on a file system blocks each
@@ -55,7 +55,7 @@ public final class HostProcesses {
     private static final Duration FOREIGN_TIMEOUT = Duration.ofMillis(200);
 
     /** Most reads of a process that starts another program, and the pause between two. */
-    private static final int MOST_READS = 50;
+    private static final int MAX_READS = 50;
 
     private static final Duration START_PAUSE = Duration.ofMillis(1);
 
@@ -151,7 +151,7 @@ public final class HostProcesses {
             Runnable reading =
                     () -> {
                         long bytes = 0;
-                        for (int at = 0; at < foreign.size() && bytes < LONGEST_BYTES; at++) {
+                        for (int at = 0; at < foreign.size() && bytes < MAX_BYTES; at++) {
                             String environment = text(foreign.get(at).resolve("environ"));
                             note(foreign.get(at), environment, marked);
                             bytes += environment.length();
@@ -178,7 +178,7 @@ public final class HostProcesses {
          */
         private static String ownEnvironment(Path process) {
             int seenWithout = 0;
-            for (int reads = 0; reads < MOST_READS && seenWithout < 3; reads++) {
+            for (int reads = 0; reads < MAX_READS && seenWithout < 3; reads++) {
                 Optional<String> environment = readable(process.resolve("environ"));
                 // The stat of a process that flip may not read always looks like a start.
                 if (!environment.equals(Optional.of(""))) {
@@ -288,8 +288,7 @@ public final class HostProcesses {
 
     private static Optional<String> readable(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(
-                    new String(in.readNBytes(LONGEST_BYTES), StandardCharsets.ISO_8859_1));
+            return Optional.of(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -9,12 +9,12 @@ import java.util.function.Consumer;
  * was dropped.
  */
 public final class OutputLines {
-    static final int LONGEST_LINE_BYTES = 1024;
-    static final int MOST_LINES = 200;
-    static final int MOST_BYTES = 64 * 1024;
+    static final int MAX_LINE_BYTES = 1024;
+    static final int MAX_LINES = 200;
+    static final int MAX_BYTES = 64 * 1024;
 
     private final Consumer<String> sink;
-    private final byte[] line = new byte[LONGEST_LINE_BYTES];
+    private final byte[] line = new byte[MAX_LINE_BYTES];
     private int length;
     private boolean begun;
     private int lines;
@@ -46,7 +46,7 @@ public final class OutputLines {
 
     /** Returns whether further lines are only counted. */
     boolean isFull() {
-        return lines >= MOST_LINES || bytes >= MOST_BYTES;
+        return lines >= MAX_LINES || bytes >= MAX_BYTES;
     }
 
     /** Returns the last line. It mostly says why a script failed. */
@@ -62,16 +62,12 @@ public final class OutputLines {
         if (droppedBytes > 0) {
             sink.accept(
                     "(%,d bytes more were dropped: a run may print %d lines, %d KiB and %d bytes a line)"
-                            .formatted(
-                                    droppedBytes,
-                                    MOST_LINES,
-                                    MOST_BYTES / 1024,
-                                    LONGEST_LINE_BYTES));
+                            .formatted(droppedBytes, MAX_LINES, MAX_BYTES / 1024, MAX_LINE_BYTES));
         }
     }
 
     private void add(byte next) {
-        if (length < LONGEST_LINE_BYTES) {
+        if (length < MAX_LINE_BYTES) {
             line[length++] = next;
             bytes++;
         } else {

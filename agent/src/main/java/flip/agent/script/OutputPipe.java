@@ -26,9 +26,9 @@ final class OutputPipe implements Closeable {
     private static final int MARK_BYTES = 16;
 
     /** Most scripts print less. More than a thousand scripts may run at a time. */
-    private static final int LEAST_BUFFER_BYTES = 2 * 1024;
+    private static final int MIN_BUFFER_BYTES = 2 * 1024;
 
-    private static final int MOST_BUFFER_BYTES = 32 * 1024;
+    private static final int MAX_BUFFER_BYTES = 32 * 1024;
 
     /**
      * Pause between two reads of a flood. It allows about 30 MB a second, at a few percent of one
@@ -71,7 +71,7 @@ final class OutputPipe implements Closeable {
 
     /** Reads on the calling thread until {@link #end}. */
     void readTo(OutputLines lines) {
-        byte[] buffer = new byte[LEAST_BUFFER_BYTES];
+        byte[] buffer = new byte[MIN_BUFFER_BYTES];
         int kept = 0;
         while (true) {
             int size = kept + read(buffer, kept);
@@ -86,7 +86,7 @@ final class OutputPipe implements Closeable {
                 kept = Math.min(MARK_BYTES - 1, size); // It may have come in parts.
             }
             lines.take(buffer, 0, size - kept);
-            boolean isFlood = size == buffer.length && size < MOST_BUFFER_BYTES;
+            boolean isFlood = size == buffer.length && size < MAX_BUFFER_BYTES;
             byte[] next = isFlood ? new byte[2 * size] : buffer;
             System.arraycopy(buffer, size - kept, next, 0, kept);
             buffer = next;

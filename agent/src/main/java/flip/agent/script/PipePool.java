@@ -28,9 +28,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class PipePool {
     private static final String PREFIX = "flip-scripts-";
-    private static final int BATCH = 128;
+    private static final int BATCH_SIZE = 128;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
-    private static final Duration UNUSED = Duration.ofDays(1);
+    private static final Duration STALE_AFTER = Duration.ofDays(1);
     private static final Set<PosixFilePermission> PRIVATE =
             PosixFilePermissions.fromString("rwx------");
 
@@ -70,7 +70,7 @@ final class PipePool {
     void topUp() {
         try {
             synchronized (this) { // An empty stock may have been deleted for good.
-                fill(stock.isEmpty() ? 0 : BATCH / 2);
+                fill(stock.isEmpty() ? 0 : BATCH_SIZE / 2);
             }
         } catch (IOException e) {
             // The run that finds no pipe tries again, and reports the reason.
@@ -110,7 +110,7 @@ final class PipePool {
         Path place = folder();
         List<Path> names = new ArrayList<>();
         List<String> command = new ArrayList<>(List.of("mkfifo", "-m", "600"));
-        for (int i = 0; i < BATCH; i++) {
+        for (int i = 0; i < BATCH_SIZE; i++) {
             Path name = place.resolve(Long.toString(made++));
             names.add(name);
             command.add(name.toAbsolutePath().toString());
@@ -148,7 +148,7 @@ final class PipePool {
             for (Path each : all) {
                 // The age first: the name of an owner takes much longer to find.
                 FileTime used = Files.getLastModifiedTime(each, LinkOption.NOFOLLOW_LINKS);
-                if (used.toInstant().isBefore(Instant.now().minus(UNUSED)) && isOurs(each)) {
+                if (used.toInstant().isBefore(Instant.now().minus(STALE_AFTER)) && isOurs(each)) {
                     delete(each);
                 }
             }

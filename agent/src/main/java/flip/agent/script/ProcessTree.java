@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
  */
 final class ProcessTree {
     /** Limit for a tree that grows while it is being killed. */
-    private static final int MOST_LOOKS = 5;
+    private static final int MAX_SCANS = 5;
 
-    private static final long LOOK_NANOS = 5_000_000;
+    private static final long POLL_NANOS = 5_000_000;
     private static final Pattern ENDED = Pattern.compile(" [ZXx] ");
 
     private final Set<ProcessHandle> known;
@@ -51,7 +51,7 @@ final class ProcessTree {
 
     /** Ends all processes (KILL). Strays come last, because the search for them takes time. */
     synchronized void kill() {
-        for (int looks = 0; looks < MOST_LOOKS; looks++) {
+        for (int looks = 0; looks < MAX_SCANS; looks++) {
             boolean more = look();
             known.forEach(ProcessHandle::destroyForcibly);
             Set<ProcessHandle> strays = strays();
@@ -72,7 +72,7 @@ final class ProcessTree {
             if (System.nanoTime() - until >= 0 || Thread.currentThread().isInterrupted()) {
                 return false;
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
         return true;
     }

@@ -27,21 +27,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class ScriptRunner implements AutoCloseable {
     /** Most runs at a time that release nothing. Each takes one thread. */
-    static final int MOST_AT_A_TIME = 64;
+    static final int MAX_CONCURRENT = 64;
 
     /**
      * Most runs at a time that release something. They have places of their own, because other
      * servers may wait for the release, and no hung script may delay it.
      */
-    static final int MOST_RELEASING = Guarantees.MAX_PARALLEL_RELEASES;
+    static final int MAX_RELEASING = Guarantees.MAX_PARALLEL_RELEASES;
 
     /** More than one server can sensibly hold data of one system. */
-    public static final int MOST_WAITING = 10_000;
+    public static final int MAX_WAITING = 10_000;
 
     /** Most runs that may keep their threads for good. Further ones keep their places instead. */
-    static final int MOST_STUCK = 64;
+    static final int MAX_STUCK = 64;
 
-    private static final Duration USUAL_GRACE = Duration.ofSeconds(2);
+    private static final Duration DEFAULT_GRACE = Duration.ofSeconds(2);
     private static final Duration KILL_MARGIN = Duration.ofSeconds(1);
     private static final long WARM_UP = Long.MIN_VALUE;
     private static final Logger log = LoggerFactory.getLogger(ScriptRunner.class);
@@ -55,8 +55,8 @@ public final class ScriptRunner implements AutoCloseable {
 
     // The fields below are guarded by this.
     private final Map<Long, ScriptExecution> present = new HashMap<>();
-    private final Turns releasing = new Turns(MOST_RELEASING);
-    private Turns others = new Turns(MOST_AT_A_TIME);
+    private final Turns releasing = new Turns(MAX_RELEASING);
+    private Turns others = new Turns(MAX_CONCURRENT);
     private final Set<ScriptExecution> stuck = new HashSet<>();
     private boolean stopping;
 
@@ -76,7 +76,7 @@ public final class ScriptRunner implements AutoCloseable {
         this(
                 folders,
                 TemporaryFolder.path(),
-                USUAL_GRACE,
+                DEFAULT_GRACE,
                 new ProcessThreads("flip-scripts"),
                 new HostProcesses());
     }
@@ -103,7 +103,7 @@ public final class ScriptRunner implements AutoCloseable {
     /** Runner for checks and hooks. It has so many places that none waits for one that hangs. */
     public static ScriptRunner wide(ScriptFolders folders) {
         ScriptRunner runner = new ScriptRunner(folders);
-        runner.others = new Turns(MOST_RELEASING);
+        runner.others = new Turns(MAX_RELEASING);
         return runner;
     }
 
@@ -140,10 +140,10 @@ public final class ScriptRunner implements AutoCloseable {
                 return refused("script %s is not started: the agent is stopping", run);
             }
             Turns turns = turns(execution);
-            if (turns.waiting().size() >= MOST_WAITING) {
+            if (turns.waiting().size() >= MAX_WAITING) {
                 return refused(
                         "script %s is not started: "
-                                + MOST_WAITING
+                                + MAX_WAITING
                                 + " runs wait already; see which scripts hang",
                         run);
             }
@@ -257,7 +257,7 @@ public final class ScriptRunner implements AutoCloseable {
     /** Replaces a thread that may wait for ever. */
     private synchronized void givenUp(ScriptExecution execution, String why) {
         Turns turns = turns(execution);
-        if (stopping || stuck.size() >= MOST_STUCK || !turns.working().remove(execution)) {
+        if (stopping || stuck.size() >= MAX_STUCK || !turns.working().remove(execution)) {
             return;
         }
         stuck.add(execution);

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Reason why an existing script could not be started, in one sentence. */
 public final class StartFailure {
-    private static final int LONGEST_FIRST_LINE_BYTES = 256;
+    private static final int MAX_FIRST_LINE_BYTES = 256;
 
     static final String OUT_OF_PROCESSES =
             "this host is out of processes or memory: free some, or raise the limit of the agent";
@@ -62,8 +62,7 @@ public final class StartFailure {
     private static String firstLine(Path script) {
         try (InputStream in = Files.newInputStream(script)) {
             String start =
-                    new String(
-                            in.readNBytes(LONGEST_FIRST_LINE_BYTES), StandardCharsets.ISO_8859_1);
+                    new String(in.readNBytes(MAX_FIRST_LINE_BYTES), StandardCharsets.ISO_8859_1);
             int end = start.indexOf('\n');
             return end < 0 ? start : start.substring(0, end);
         } catch (IOException e) {

@@ -26,12 +26,12 @@ import java.util.stream.Stream;
  */
 public final class EventFile implements AutoCloseable {
     /** Size at which the newer file replaces the older one. */
-    static final int LIMIT_BYTES = 512 * 1024;
+    static final int MAX_BYTES = 512 * 1024;
 
     /** Most events in one answer. */
-    static final int MOST = 1000;
+    static final int MAX_EVENTS = 1000;
 
-    private static final int LONGEST_TEXT = 2000;
+    private static final int MAX_TEXT_LENGTH = 2000;
     private static final int TAIL_BYTES = 16 * 1024;
 
     private final Path newer;
@@ -70,7 +70,7 @@ public final class EventFile implements AutoCloseable {
                         + "\t"
                         + kind
                         + "\t"
-                        + Ascii.truncate(TextSanitizer.printable(text), LONGEST_TEXT, "...")
+                        + Ascii.truncate(TextSanitizer.printable(text), MAX_TEXT_LENGTH, "...")
                         + "\n";
         queue.submit(line);
     }
@@ -85,11 +85,11 @@ public final class EventFile implements AutoCloseable {
             from = id > lastId ? 0 : id; // The files were deleted.
         }
         // The newer one first: if it is renamed meanwhile, its events come twice, and are not lost.
-        Stream<PastEvent> latest = read(newer, 2 * LIMIT_BYTES);
-        return Stream.concat(read(older, 2 * LIMIT_BYTES), latest)
+        Stream<PastEvent> latest = read(newer, 2 * MAX_BYTES);
+        return Stream.concat(read(older, 2 * MAX_BYTES), latest)
                 .filter(event -> event.id() > from)
                 .distinct()
-                .limit(MOST)
+                .limit(MAX_EVENTS)
                 .toList();
     }
 
@@ -140,7 +140,7 @@ public final class EventFile implements AutoCloseable {
         if (isForeign(newer)) {
             throw new IOException(newer + " belongs to another user");
         }
-        if (newer.toFile().length() > LIMIT_BYTES) {
+        if (newer.toFile().length() > MAX_BYTES) {
             Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
         }
         if (Files.notExists(newer, LinkOption.NOFOLLOW_LINKS)) {

@@ -1,6 +1,6 @@
 package flip.agent.address;
 
-import static flip.agent.address.FakeWatch.PATIENCE;
+import static flip.agent.address.FakeWatch.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -75,7 +75,7 @@ class AddressWatchTest {
         fake.watch.watch("my ip", "10.0.0.8", CONFIG);
         fake.watch.watch("my ip", "10.0.0.7", CONFIG);
 
-        await().atMost(PATIENCE).until(() -> !fake.told.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !fake.told.isEmpty());
         assertThat(fake.told)
                 .containsExactly(new Event.Contested("my ip", "10.0.0.7", "02:00:00:00:00:07"));
     }
@@ -90,7 +90,7 @@ class AddressWatchTest {
 
         fake.watch.watch("my ip", "10.0.0.4", CONFIG);
 
-        await().atMost(PATIENCE).until(() -> changes.get() == 2);
+        await().atMost(TIMEOUT).until(() -> changes.get() == 2);
     }
 
     @Test
@@ -111,14 +111,14 @@ class AddressWatchTest {
 
         fake.with("broken", "");
         fake.watch.watch("ip", "10.0.0.9", CONFIG); // It ends, and cannot start again.
-        await().atMost(PATIENCE).until(() -> fake.watch.trouble().isPresent());
+        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isPresent());
         assertThat(answer("10.0.0.7")).as("none runs").isEmpty();
     }
 
     private Optional<String> answer(String datum) {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
         fake.watch.ask("ip", datum, CONFIG, answer::complete);
-        return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        return answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     @Test
@@ -127,7 +127,7 @@ class AddressWatchTest {
 
         fake.watch.watch("my ip", "10.0.0.6", CONFIG);
 
-        await().atMost(PATIENCE).until(() -> !fake.told.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !fake.told.isEmpty());
         assertThat(fake.told)
                 .containsExactly(new Event.Lost("my ip", "10.0.0.6", "somebody else removed it"));
     }
@@ -162,13 +162,13 @@ class AddressWatchTest {
 
         fake.with("held", "").with("mute", "");
 
-        await().atMost(PATIENCE).until(() -> fake.pids().size() > 1);
+        await().atMost(TIMEOUT).until(() -> fake.pids().size() > 1);
         assertThat(fake.watch.trouble().orElseThrow()).endsWith(" does not answer, and is ended");
 
         fake.without("mute");
         fake.without("held");
         fake.awaitHeard(lines -> lines.size() > 1);
-        await().atMost(PATIENCE).until(() -> fake.watch.trouble().equals(Optional.empty()));
+        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().equals(Optional.empty()));
     }
 
     @Test
@@ -176,7 +176,7 @@ class AddressWatchTest {
         runs();
 
         // A silent watch is replaced after two of them.
-        await().atMost(PATIENCE).until(() -> fake.echoes() > 4);
+        await().atMost(TIMEOUT).until(() -> fake.echoes() > 4);
 
         assertThat(fake.pids()).hasSize(1);
         assertThat(fake.watch.trouble()).isEmpty();
@@ -189,7 +189,7 @@ class AddressWatchTest {
         fake.watch.watch("mark", "10.0.0.1", CONFIG);
 
         // What it printed last may be read a little after its end.
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 fake.watch
@@ -204,7 +204,7 @@ class AddressWatchTest {
 
         fake.without("broken");
         fake.awaitHeard(lines -> lines.contains("watch mark 10.0.0.1 " + CONFIG));
-        await().atMost(PATIENCE).until(() -> fake.watch.trouble().equals(Optional.empty()));
+        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().equals(Optional.empty()));
     }
 
     @Test
@@ -212,11 +212,11 @@ class AddressWatchTest {
         fake.isMissing(true);
         fake.watch.want(true);
 
-        await().atMost(PATIENCE).until(() -> fake.watch.trouble().isPresent());
+        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isPresent());
         assertThat(fake.watch.trouble().orElseThrow()).contains("ip_watch");
 
         fake.isMissing(false);
-        await().atMost(PATIENCE).until(() -> fake.watch.trouble().isEmpty());
+        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isEmpty());
     }
 
     @Test
@@ -224,7 +224,7 @@ class AddressWatchTest {
         fake.with("version", "2");
         fake.watch.want(true);
 
-        await().atMost(PATIENCE).until(() -> fake.watch.trouble().isPresent());
+        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isPresent());
         assertThat(fake.watch.trouble().orElseThrow())
                 .endsWith("ip_watch speaks version 2 of the protocol, and this flip version 1");
     }
@@ -235,12 +235,12 @@ class AddressWatchTest {
 
         fake.watch.want(false);
         long pid = Long.parseLong(fake.pids().get(0));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
 
         assertThat(fake.watch.trouble()).isEmpty();
         fake.watch.want(true);
-        await().atMost(PATIENCE).until(() -> fake.pids().size() == 2);
+        await().atMost(TIMEOUT).until(() -> fake.pids().size() == 2);
     }
 
     @Test
@@ -258,7 +258,7 @@ class AddressWatchTest {
         try (AddressWatch watch = new AddressWatch(broken, folder)) {
             watch.want(true);
 
-            await().atMost(PATIENCE).until(() -> watch.trouble().isPresent());
+            await().atMost(TIMEOUT).until(() -> watch.trouble().isPresent());
             assertThat(watch.trouble().orElseThrow())
                     .isEqualTo(
                             "nobody here notices when another host claims an address: ip_watch is"
@@ -266,7 +266,7 @@ class AddressWatchTest {
                                     + " some, or raise the limit of the agent");
 
             mended.countDown();
-            await().atMost(PATIENCE).until(() -> watch.trouble().isEmpty());
+            await().atMost(TIMEOUT).until(() -> watch.trouble().isEmpty());
         }
     }
 

@@ -44,9 +44,9 @@ public final class FakeWatch implements AutoCloseable {
             done
             """;
 
-    public static final Duration PATIENCE = Duration.ofSeconds(40);
+    public static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
     public final AddressWatch watch;
@@ -60,7 +60,7 @@ public final class FakeWatch implements AutoCloseable {
         watch =
                 new AddressWatch(
                         new DriverStarter("ip_watch", folders, folder)::startUnlocked,
-                        LOOK,
+                        POLL,
                         ANSWER_TIMEOUT);
         watch.tells(told::add);
     }
@@ -112,7 +112,7 @@ public final class FakeWatch implements AutoCloseable {
 
     /** Waits until it has heard that. */
     public void awaitHeard(Predicate<List<String>> wanted) {
-        await().atMost(PATIENCE).until(() -> wanted.test(heard()));
+        await().atMost(TIMEOUT).until(() -> wanted.test(heard()));
     }
 
     @Override

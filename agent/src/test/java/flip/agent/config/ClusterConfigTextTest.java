@@ -160,7 +160,7 @@ class ClusterConfigTextTest {
                         .replace(
                                 "\"config\": {}",
                                 "\"config\": {\"a\":\""
-                                        + "x".repeat(ClusterConfig.LONGEST)
+                                        + "x".repeat(ClusterConfig.MAX_BYTES)
                                         + "\"}");
 
         assertThat(Fixtures.problems(large))
@@ -202,7 +202,7 @@ class ClusterConfigTextTest {
 
     @Test
     void theTotalSizeOfAllConfigsIsLimited() {
-        int most = ScriptConfigs.MOST_CHARACTERS / 20_000;
+        int most = ScriptConfigs.MAX_CHARACTERS / 20_000;
 
         assertThat(Fixtures.problems(withLargeConfigs(most - 10))).isEmpty();
         assertThat(Fixtures.problems(withLargeConfigs(2000)))

@@ -307,27 +307,27 @@ class ConfigurationFileTest {
         String deep = "[".repeat(100_000);
 
         assertThat(Fixtures.problems(deep)).contains("this is nested too deeply");
-        assertThat(Fixtures.problems("[".repeat(JsonParser.MOST_LEVELS + 1)))
+        assertThat(Fixtures.problems("[".repeat(JsonParser.MAX_LEVELS + 1)))
                 .contains("this is nested too deeply");
-        assertThat(Fixtures.problems("[".repeat(JsonParser.MOST_LEVELS)))
+        assertThat(Fixtures.problems("[".repeat(JsonParser.MAX_LEVELS)))
                 .contains("the text ends in the middle");
     }
 
     /** Another server may propose any text. It must not take more memory than an agent has. */
     @Test
     void aConfigurationOverTheLimitsIsRefused() {
-        String many = "[" + "1,".repeat(JsonParser.MOST_VALUES) + "1]";
-        String longKey = "{\"" + "k".repeat(JsonParser.LONGEST_KEY + 1) + "\": 1}";
+        String many = "[" + "1,".repeat(JsonParser.MAX_VALUES) + "1]";
+        String longKey = "{\"" + "k".repeat(JsonParser.MAX_KEY_LENGTH + 1) + "\": 1}";
 
         assertThat(Fixtures.problems(many))
-                .contains("the file has more than " + JsonParser.MOST_VALUES + " values");
+                .contains("the file has more than " + JsonParser.MAX_VALUES + " values");
         assertThat(Fixtures.problems(longKey))
-                .contains("a key may have at most " + JsonParser.LONGEST_KEY + " characters");
+                .contains("a key may have at most " + JsonParser.MAX_KEY_LENGTH + " characters");
     }
 
     @Test
     void aPathThatIsTooLongToReadIsCut() {
-        String key = "k".repeat(JsonParser.LONGEST_KEY);
+        String key = "k".repeat(JsonParser.MAX_KEY_LENGTH);
 
         assertThat(SourcePosition.member("$", key)).isEqualTo("$[\"" + "k".repeat(80) + "...\"]");
         assertThat(SourcePosition.member(SourcePosition.item("x".repeat(300), 1), "more"))

@@ -137,7 +137,7 @@ class HostSafetyTest {
     /** `flip config --save` asks so. Indentation makes nested lists of the cluster much longer. */
     @Test
     void aTextIsRefusedIfItsFileWouldBeTooLarge() {
-        String largest = SAFE + " ".repeat(ConfigurationFile.LARGEST_BYTES - SAFE.length());
+        String largest = SAFE + " ".repeat(ConfigurationFile.MAX_BYTES - SAFE.length());
 
         assertThat(read(largest)).isInstanceOf(ReadResult.Accepted.class);
         assertThat(read(largest + " ").errors()).contains("has more than 4194304 bytes");

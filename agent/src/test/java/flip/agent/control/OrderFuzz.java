@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionException;
  * makes a document that every server reads alike.
  */
 public final class OrderFuzz {
-    private static final int MOST_ORDERS = 12;
+    private static final int MAX_ORDERS = 12;
 
     private OrderFuzz() {}
 
@@ -27,7 +27,7 @@ public final class OrderFuzz {
             InstantCluster cluster = new InstantCluster(folder.path());
             new String(input, StandardCharsets.UTF_8)
                     .lines()
-                    .limit(MOST_ORDERS)
+                    .limit(MAX_ORDERS)
                     .forEach(body -> give(cluster, body));
         }
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DiskWriterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Milliseconds here, seconds in the agent. */
     private static final DiskWriter.Timeouts SHORT =
@@ -90,7 +90,7 @@ class DiskWriterTest {
     void anOvertakenStateIsNotWrittenAndTheNewestIsReported() throws Exception {
         try (DiskWriter writer = writer(loop)) {
             writer.submit(1, new byte[] {11});
-            await().atMost(PATIENCE).until(() -> disk.attemptedAt.size() == 1);
+            await().atMost(TIMEOUT).until(() -> disk.attemptedAt.size() == 1);
             for (int number = 2; number <= 100; number++) {
                 writer.submit(number, new byte[] {(byte) number});
             }
@@ -115,7 +115,7 @@ class DiskWriterTest {
                 new DiskWriter(store, "promise", loop, durable::add, faults::add, SHORT)) {
             writer.submit(1, new byte[] {11});
 
-            assertThat(faults.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isSameAs(fault);
+            assertThat(faults.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isSameAs(fault);
             assertThat(durable).isEmpty();
         }
     }
@@ -139,14 +139,14 @@ class DiskWriterTest {
         disk.permits.release(1_000);
         try (DiskWriter writer = writer(loop)) {
             writer.submit(1, new byte[] {11});
-            await().atMost(PATIENCE).until(() -> disk.attemptedAt.size() >= 6);
+            await().atMost(TIMEOUT).until(() -> disk.attemptedAt.size() >= 6);
 
             assertThat(durable).isEmpty();
             assertThat(writer.trouble().orElseThrow()).contains("no space left on device");
             // The pauses are 5, 10, 20, 40 and then 40 ms again.
-            assertThat(pauseBefore(1)).isBetween(Duration.ofMillis(5), PATIENCE);
-            assertThat(pauseBefore(4)).isBetween(Duration.ofMillis(40), PATIENCE);
-            assertThat(pauseBefore(5)).isBetween(Duration.ofMillis(40), PATIENCE);
+            assertThat(pauseBefore(1)).isBetween(Duration.ofMillis(5), TIMEOUT);
+            assertThat(pauseBefore(4)).isBetween(Duration.ofMillis(40), TIMEOUT);
+            assertThat(pauseBefore(5)).isBetween(Duration.ofMillis(40), TIMEOUT);
 
             disk.broken = false;
 
@@ -164,7 +164,7 @@ class DiskWriterTest {
                 int attempts = disk.attemptedAt.size();
                 writer.submit(number, new byte[] {(byte) number});
                 if (number > 10) {
-                    await().atMost(PATIENCE).until(() -> disk.attemptedAt.size() > attempts);
+                    await().atMost(TIMEOUT).until(() -> disk.attemptedAt.size() > attempts);
                 }
             }
             int last = disk.attemptedAt.size() - 1;
@@ -183,7 +183,7 @@ class DiskWriterTest {
             assertThat(writer.trouble()).isEmpty();
             writer.submit(1, new byte[] {11});
 
-            await().atMost(PATIENCE).until(() -> writer.trouble().isPresent());
+            await().atMost(TIMEOUT).until(() -> writer.trouble().isPresent());
             assertThat(writer.trouble().orElseThrow())
                     .startsWith("the disk does not answer: writing promise has taken 0.");
 
@@ -200,7 +200,7 @@ class DiskWriterTest {
         writer.submit(2, new byte[] {12});
         disk.permits.release(2);
 
-        assertThat(writer.close(PATIENCE)).isTrue();
+        assertThat(writer.close(TIMEOUT)).isTrue();
 
         assertThat(disk.written).endsWith(12);
         writer.submit(3, new byte[] {13});
@@ -211,13 +211,13 @@ class DiskWriterTest {
     void closingAbandonsAWriteThatStallsAndNeverReportsIt() throws Exception {
         DiskWriter writer = writer(loop);
         writer.submit(1, new byte[] {11});
-        await().atMost(PATIENCE).until(() -> disk.attemptedAt.size() == 1);
+        await().atMost(TIMEOUT).until(() -> disk.attemptedAt.size() == 1);
 
         assertThat(writer.close(Duration.ofMillis(30))).isFalse();
 
         disk.permits.release(1);
-        await().atMost(PATIENCE).until(() -> disk.written.size() == 1);
-        assertThat(writer.close(PATIENCE)).isTrue();
+        await().atMost(TIMEOUT).until(() -> disk.written.size() == 1);
+        assertThat(writer.close(TIMEOUT)).isTrue();
         assertThat(durable.poll(50, TimeUnit.MILLISECONDS)).isNull();
     }
 
@@ -227,12 +227,12 @@ class DiskWriterTest {
         disk.permits.release(1_000_000);
         DiskWriter writer = writer(loop);
         writer.submit(1, new byte[] {11});
-        await().atMost(PATIENCE).until(() -> disk.attemptedAt.size() >= 2);
+        await().atMost(TIMEOUT).until(() -> disk.attemptedAt.size() >= 2);
 
         assertThat(writer.close(Duration.ofMillis(60))).isFalse();
 
         // Joins the thread, which has nothing left to write.
-        assertThat(writer.close(PATIENCE)).isFalse();
+        assertThat(writer.close(TIMEOUT)).isFalse();
         int attempts = disk.attemptedAt.size();
         disk.broken = false;
         assertThat(durable.poll(100, TimeUnit.MILLISECONDS)).isNull();
@@ -248,9 +248,9 @@ class DiskWriterTest {
                 };
         try (DiskWriter writer = writer(ended)) {
             writer.submit(1, new byte[] {11});
-            await().atMost(PATIENCE).until(() -> disk.written.size() == 1);
+            await().atMost(TIMEOUT).until(() -> disk.written.size() == 1);
             writer.submit(2, new byte[] {12});
-            await().atMost(PATIENCE).until(() -> disk.written.size() == 2);
+            await().atMost(TIMEOUT).until(() -> disk.written.size() == 2);
         }
     }
 

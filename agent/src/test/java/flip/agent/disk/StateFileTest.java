@@ -63,7 +63,7 @@ class StateFileTest {
 
     @Test
     void theLastStoredStateCountsWhateverItsLength() throws IOException {
-        int[] lengths = {0, 5000, 1, 4096, 3, StateFile.LIMIT_PAYLOAD_BYTES, 100};
+        int[] lengths = {0, 5000, 1, 4096, 3, StateFile.MAX_PAYLOAD_BYTES, 100};
         for (int length : lengths) {
             byte[] payload = new byte[length];
             new Random(length).nextBytes(payload);
@@ -77,9 +77,9 @@ class StateFileTest {
 
     @Test
     void aPayloadOverTheLimitIsAFaultInFlip() {
-        assertThatThrownBy(() -> stateFile.store(new byte[StateFile.LIMIT_PAYLOAD_BYTES + 1]))
+        assertThatThrownBy(() -> stateFile.store(new byte[StateFile.MAX_PAYLOAD_BYTES + 1]))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(String.valueOf(StateFile.LIMIT_PAYLOAD_BYTES));
+                .hasMessageContaining(String.valueOf(StateFile.MAX_PAYLOAD_BYTES));
     }
 
     @Test
@@ -134,7 +134,7 @@ class StateFileTest {
         Files.write(stateFile.path(), Arrays.copyOf(whole, whole.length + 1));
         assertThat(stateFile.load()).isInstanceOf(StateFileContent.Damaged.class);
 
-        Files.write(stateFile.path(), new byte[StateFileFormat.LIMIT_FILE_BYTES + 1]);
+        Files.write(stateFile.path(), new byte[StateFileFormat.MAX_FILE_BYTES + 1]);
         assertThat(reason(stateFile.load())).contains("too long");
     }
 

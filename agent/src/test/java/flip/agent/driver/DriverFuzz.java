@@ -188,7 +188,7 @@ public final class DriverFuzz {
         if (!DriverMessage.decoded(DriverMessage.encoded(line)).equals(line)) {
             throw new AssertionError("a name changes when it is told: " + line);
         }
-        if (DriverMessage.shown(line).length() > DriverMessage.LONGEST_SHOWN) {
+        if (DriverMessage.shown(line).length() > DriverMessage.MAX_SHOWN_LENGTH) {
             throw new AssertionError("more is shown than a log can take");
         }
     }

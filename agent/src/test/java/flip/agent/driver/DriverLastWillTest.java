@@ -1,7 +1,7 @@
 package flip.agent.driver;
 
 import static flip.agent.driver.FakeDriver.NAME;
-import static flip.agent.driver.FakeDriver.PATIENCE;
+import static flip.agent.driver.FakeDriver.TIMEOUT;
 import static flip.systems.catalog.Verb.ALIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -41,8 +41,7 @@ class DriverLastWillTest {
         fake =
                 new FakeDriver(
                                 folder,
-                                new DriverTimeouts(
-                                        PATIENCE, REPLY_TIMEOUT, FakeDriver.EXIT_TIMEOUT))
+                                new DriverTimeouts(TIMEOUT, REPLY_TIMEOUT, FakeDriver.EXIT_TIMEOUT))
                         .with("words", "will");
         fake.drivers.tell(events::add);
         fake.lease("ip", Duration.ofHours(1));
@@ -54,8 +53,8 @@ class DriverLastWillTest {
     }
 
     private void isReady() {
-        fake.drivers.use(Set.of(NAME), FakeDriver.PATIENCE);
-        await().atMost(PATIENCE).until(() -> events.contains(READY));
+        fake.drivers.use(Set.of(NAME), FakeDriver.TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> events.contains(READY));
     }
 
     private void has() {
@@ -69,7 +68,7 @@ class DriverLastWillTest {
     }
 
     private void awaitLast(Event event) {
-        await().atMost(PATIENCE).until(() -> List.copyOf(events).indexOf(event) >= 0);
+        await().atMost(TIMEOUT).until(() -> List.copyOf(events).indexOf(event) >= 0);
     }
 
     /** Its process is killed. */
@@ -85,7 +84,7 @@ class DriverLastWillTest {
         isReady();
         assertThat(isHandedOver()).isFalse();
         fake.drivers.handOver(NAME, WILL);
-        await().atMost(PATIENCE).until(this::isHandedOver);
+        await().atMost(TIMEOUT).until(this::isHandedOver);
 
         fake.drivers.takeBack(NAME);
 
@@ -102,7 +101,7 @@ class DriverLastWillTest {
     void aDriverThatIsBusyWithAnAliveMayAnswerLate() {
         isReady();
         CompletableFuture<RunOutcome> raised =
-                fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.PATIENCE));
+                fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.TIMEOUT));
         fake.drivers.handOver(NAME, WILL);
         fake.drivers.takeBack(NAME);
 
@@ -117,7 +116,7 @@ class DriverLastWillTest {
     void aSlowDriverGetsOnlyTheNewestLastWill() throws IOException {
         isReady();
         CompletableFuture<RunOutcome> raised =
-                fake.start(fake.asked(ALIVE, "ip", "held", FakeDriver.PATIENCE));
+                fake.start(fake.asked(ALIVE, "ip", "held", FakeDriver.TIMEOUT));
         fake.awaitHeard("alive ip held {\"a\":1}");
         for (int time = 1; time <= 5; time++) {
             fake.drivers.handOver(NAME, "10.0.0.2 2200 0" + time);
@@ -137,7 +136,7 @@ class DriverLastWillTest {
         has();
         fake.drivers.handOver(NAME, WILL);
         CompletableFuture<RunOutcome> raised =
-                fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.PATIENCE));
+                fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.TIMEOUT));
 
         assertThat(FakeDriver.ended(raised)).isInstanceOf(RunOutcome.Succeeded.class);
 
@@ -161,7 +160,7 @@ class DriverLastWillTest {
     @Test
     void aDriverThatCannotSayOneIsNotTakenForReady() throws IOException {
         fake.with("words", "");
-        fake.drivers.use(Set.of(NAME), FakeDriver.PATIENCE);
+        fake.drivers.use(Set.of(NAME), FakeDriver.TIMEOUT);
         fake.alive("ip", "1");
 
         fake.drivers.handOver(NAME, WILL);
@@ -201,7 +200,7 @@ class DriverLastWillTest {
         assertThat(fake.heard().subList(heard, fake.heard().size()))
                 .containsExactly("alive ip 2 {\"a\":1}");
         fake.drivers.handOver(NAME, WILL);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> fake.heard().stream().filter(("will " + WILL)::equals).count() == 2);
     }
 
@@ -209,7 +208,7 @@ class DriverLastWillTest {
     @Test
     void anUnneededDriverReturnsItsLastWillBeforeItEnds() {
         has();
-        fake.drivers.use(Set.of(), FakeDriver.PATIENCE);
+        fake.drivers.use(Set.of(), FakeDriver.TIMEOUT);
         assertThat(fake.down("ip", "mark")).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.heard()).doesNotContain("end");
 

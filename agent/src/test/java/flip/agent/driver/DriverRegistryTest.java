@@ -1,6 +1,6 @@
 package flip.agent.driver;
 
-import static flip.agent.driver.FakeDriver.PATIENCE;
+import static flip.agent.driver.FakeDriver.TIMEOUT;
 import static flip.systems.catalog.Verb.DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -69,8 +69,8 @@ class DriverRegistryTest {
 
     @Test
     void aDriverHasItsOwnSessionAndAPrivateLock() throws IOException {
-        fake.drivers.use(Set.of(FakeDriver.NAME), PATIENCE);
-        await().atMost(PATIENCE).until(() -> fake.pids().size() == 1);
+        fake.drivers.use(Set.of(FakeDriver.NAME), TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> fake.pids().size() == 1);
         fake.awaitHeard("clock");
 
         String stat = Files.readString(Path.of("/proc/" + fake.pids().get(0) + "/stat"));
@@ -98,7 +98,7 @@ class DriverRegistryTest {
         assertThat(ready.capabilities()).isEqualTo("kernel_lease=none");
 
         fake.alive("ip", "dies");
-        await().atMost(PATIENCE).until(() -> state().pid() == 0);
+        await().atMost(TIMEOUT).until(() -> state().pid() == 0);
         DriverStatus gone = state();
         assertThat(gone.phase()).isEqualTo(Supervisor.Phase.GONE);
         assertThat(gone.capabilities()).isEmpty();
@@ -117,7 +117,7 @@ class DriverRegistryTest {
 
         assertThat(FakeDriver.reason(fake.alive("ip", "dies")))
                 .isEqualTo("driver fake has ended, with exit code 3");
-        await().atMost(PATIENCE).until(() -> fake.lost.size() == 1);
+        await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
         assertThat(fake.lost).containsExactly("ip 1: driver fake has ended, with exit code 3");
         assertThat(fake.down("ip", "1")).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.pids()).hasSize(2);
@@ -126,8 +126,8 @@ class DriverRegistryTest {
     @Test
     void aReleaseDoesNotWaitForALongPause() throws IOException {
         fake.with("broken", "");
-        fake.drivers.use(Set.of(FakeDriver.NAME), PATIENCE);
-        await().atMost(PATIENCE).until(() -> fake.pids().size() == 6); // The next in 3.2 s.
+        fake.drivers.use(Set.of(FakeDriver.NAME), TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> fake.pids().size() == 6); // The next in 3.2 s.
         long asked = System.nanoTime();
 
         assertThat(FakeDriver.reason(fake.down("ip", "1"))).contains("exit code 3");
@@ -149,13 +149,13 @@ class DriverRegistryTest {
                         });
         try (DriverRegistry drivers = new DriverRegistry(folders, folder.resolve("data"))) {
             CompletableFuture<RunOutcome> first = new CompletableFuture<>();
-            drivers.run(fake.asked(DOWN, "ip", "1", PATIENCE), first::complete, lost -> {});
+            drivers.run(fake.asked(DOWN, "ip", "1", TIMEOUT), first::complete, lost -> {});
             assertThat(FakeDriver.reason(FakeDriver.ended(first)))
                     .isEqualTo(
                             "driver fake is not started: java.lang.IllegalStateException:"
                                     + " a mistake");
             CompletableFuture<RunOutcome> second = new CompletableFuture<>();
-            drivers.run(fake.asked(DOWN, "ip", "1", PATIENCE), second::complete, lost -> {});
+            drivers.run(fake.asked(DOWN, "ip", "1", TIMEOUT), second::complete, lost -> {});
             assertThat(FakeDriver.ended(second)).isInstanceOf(RunOutcome.Succeeded.class);
         }
     }
@@ -165,7 +165,7 @@ class DriverRegistryTest {
     void aDriverThatWritesOnlyNonsenseIsEnded(String datum) {
         fake.alive("ip", datum);
 
-        await().atMost(PATIENCE).until(() -> fake.lost.size() == 1);
+        await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
         assertThat(fake.lost)
                 .containsExactly(
                         ("ip %s: driver fake says more than 1000 lines a second that are not"
@@ -319,10 +319,10 @@ class DriverRegistryTest {
 
     @Test
     void anUnneededDriverEndsWhenItHoldsNothing() {
-        fake.drivers.use(Set.of(FakeDriver.NAME), PATIENCE);
+        fake.drivers.use(Set.of(FakeDriver.NAME), TIMEOUT);
         fake.alive("ip", "1");
         fake.alive("ip", "2");
-        fake.drivers.use(Set.of(), PATIENCE);
+        fake.drivers.use(Set.of(), TIMEOUT);
         fake.down("ip", "1");
         fake.alive("ip", "1");
         fake.down("ip", "2");
@@ -336,7 +336,7 @@ class DriverRegistryTest {
     /** Data of an earlier configuration are released by the driver that it named. */
     @Test
     void anUnconfiguredDriverEndsAfterItsRequests() {
-        fake.drivers.use(Set.of(), PATIENCE);
+        fake.drivers.use(Set.of(), TIMEOUT);
 
         fake.down("ip", "1");
 

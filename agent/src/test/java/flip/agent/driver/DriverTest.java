@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Steps of a supervised driver process, one after the other. */
 class DriverTest {
-    private static final Duration ANSWER_LIMIT = Duration.ofMillis(250);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(250);
     private static final Duration LONG = Duration.ofHours(1);
     private static final Order HANGS = new Order.Replace("does not answer within 250 ms", true);
 
@@ -27,7 +27,7 @@ class DriverTest {
 
     @BeforeEach
     void isWanted() {
-        driver.want(true, ANSWER_LIMIT);
+        driver.want(true, ANSWER_TIMEOUT);
     }
 
     /** Passes that time, and returns what is to be done then. */
@@ -43,7 +43,7 @@ class DriverTest {
     /** Looks for the answer to a clock so often, and returns what is to be done. */
     private List<Order> looks(int times) {
         return IntStream.range(0, times)
-                .mapToObj(look -> after(ANSWER_LIMIT.dividedBy(5)))
+                .mapToObj(look -> after(ANSWER_TIMEOUT.dividedBy(5)))
                 .flatMap(List::stream)
                 .toList();
     }

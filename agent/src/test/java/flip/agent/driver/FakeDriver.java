@@ -69,7 +69,7 @@ public final class FakeDriver implements AutoCloseable {
             echo end >>"$here/heard"
             """;
 
-    public static final Duration PATIENCE = Duration.ofSeconds(20);
+    public static final Duration TIMEOUT = Duration.ofSeconds(20);
     static final Duration EXIT_TIMEOUT = Duration.ofSeconds(1);
 
     final Path folder;
@@ -78,7 +78,7 @@ public final class FakeDriver implements AutoCloseable {
     private final AtomicLong ids = new AtomicLong();
 
     public FakeDriver(Path folder, Duration helloLimit) throws IOException {
-        this(folder, new DriverTimeouts(helloLimit, PATIENCE, EXIT_TIMEOUT));
+        this(folder, new DriverTimeouts(helloLimit, TIMEOUT, EXIT_TIMEOUT));
     }
 
     FakeDriver(Path folder, DriverTimeouts timeouts) throws IOException {
@@ -140,11 +140,11 @@ public final class FakeDriver implements AutoCloseable {
     }
 
     RunOutcome alive(String system, String datum) {
-        return ended(start(asked(Verb.ALIVE, system, datum, PATIENCE)));
+        return ended(start(asked(Verb.ALIVE, system, datum, TIMEOUT)));
     }
 
     RunOutcome down(String system, String datum) {
-        return ended(start(asked(Verb.DOWN, system, datum, PATIENCE)));
+        return ended(start(asked(Verb.DOWN, system, datum, TIMEOUT)));
     }
 
     static RunOutcome ended(CompletableFuture<RunOutcome> runOutcome) {
@@ -170,7 +170,7 @@ public final class FakeDriver implements AutoCloseable {
     }
 
     public void awaitHeard(String line) {
-        await(line).atMost(PATIENCE).until(() -> heard().contains(line));
+        await(line).atMost(TIMEOUT).until(() -> heard().contains(line));
     }
 
     private List<String> lines(String file) {

@@ -1,6 +1,6 @@
 package flip.agent.driver;
 
-import static flip.agent.driver.FakeDriver.PATIENCE;
+import static flip.agent.driver.FakeDriver.TIMEOUT;
 import static flip.systems.catalog.Verb.ALIVE;
 import static flip.systems.catalog.Verb.DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,7 +27,7 @@ class HangingDriverTest {
 
     @BeforeEach
     void make() throws IOException {
-        fake = new FakeDriver(folder, PATIENCE);
+        fake = new FakeDriver(folder, TIMEOUT);
         fake.lease("ip", Duration.ofHours(1));
     }
 
@@ -39,7 +39,7 @@ class HangingDriverTest {
     /** From now on, a release that waits for the exit of a hung driver never succeeds. */
     private void useEndlessExitTimeout() throws IOException {
         fake.close();
-        fake = new FakeDriver(folder, new DriverTimeouts(PATIENCE, PATIENCE, Duration.ofHours(1)));
+        fake = new FakeDriver(folder, new DriverTimeouts(TIMEOUT, TIMEOUT, Duration.ofHours(1)));
         fake.lease("ip", Duration.ofHours(1));
     }
 
@@ -52,7 +52,7 @@ class HangingDriverTest {
                                 FakeDriver.ended(
                                         fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)))))
                 .isEqualTo("driver fake does not answer within 500 ms, and is ended");
-        await().atMost(PATIENCE).until(() -> fake.lost.size() == 1);
+        await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
         assertThat(fake.lost).allMatch(line -> line.startsWith("ip 1: driver fake"));
         assertThat(fake.down("ip", "hangs")).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.pids()).hasSize(2);
@@ -66,11 +66,11 @@ class HangingDriverTest {
         fake.drivers.use(Set.of(FakeDriver.NAME), SHORT);
         assertThat(new ProcessBuilder("kill", "-STOP", "" + former).start().waitFor()).isZero();
 
-        await().atMost(PATIENCE).until(() -> fake.lost.size() == 1);
+        await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
         assertThat(fake.lost)
                 .containsExactly("ip 1: driver fake does not answer within 500 ms, and is ended");
         assertThat(fake.down("ip", "1")).isInstanceOf(RunOutcome.Succeeded.class);
-        await().atMost(PATIENCE).until(() -> ProcessHandle.of(former).isEmpty());
+        await().atMost(TIMEOUT).until(() -> ProcessHandle.of(former).isEmpty());
     }
 
     @Test
@@ -106,7 +106,7 @@ class HangingDriverTest {
         fake.alive("ip", "2");
 
         CompletableFuture<RunOutcome> down =
-                fake.start(fake.asked(DOWN, "ip", "sticks", PATIENCE, Duration.ofMillis(200)));
+                fake.start(fake.asked(DOWN, "ip", "sticks", TIMEOUT, Duration.ofMillis(200)));
 
         assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.pids()).hasSize(2);
@@ -138,7 +138,7 @@ class HangingDriverTest {
                 fake.start(fake.asked(DOWN, "ip", "1", Duration.ofHours(1)));
         fake.awaitHeard("alive ip held {\"a\":1}");
 
-        fake.drivers.hurry(3, PATIENCE);
+        fake.drivers.hurry(3, TIMEOUT);
         fake.goesOn();
 
         assertThat(FakeDriver.ended(held)).isInstanceOf(RunOutcome.Succeeded.class);
@@ -153,7 +153,7 @@ class HangingDriverTest {
         FakeDriver.ended(fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)));
 
         CompletableFuture<RunOutcome> down =
-                fake.start(fake.asked(DOWN, "ip", "1", PATIENCE, Duration.ofSeconds(10)));
+                fake.start(fake.asked(DOWN, "ip", "1", TIMEOUT, Duration.ofSeconds(10)));
 
         assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
     }
@@ -163,7 +163,7 @@ class HangingDriverTest {
         useEndlessExitTimeout();
         fake.alive("ip", "1");
         FakeDriver.ended(fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)));
-        CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", "1", PATIENCE));
+        CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", "1", TIMEOUT));
 
         fake.drivers.hurry(3, Duration.ofSeconds(10));
 

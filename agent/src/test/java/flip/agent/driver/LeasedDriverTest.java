@@ -1,6 +1,6 @@
 package flip.agent.driver;
 
-import static flip.agent.driver.FakeDriver.PATIENCE;
+import static flip.agent.driver.FakeDriver.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +28,7 @@ class LeasedDriverTest {
 
     @BeforeEach
     void make() throws IOException {
-        fake = new FakeDriver(folder, PATIENCE);
+        fake = new FakeDriver(folder, TIMEOUT);
         fake.lease("ip", LONG);
     }
 
@@ -92,7 +92,7 @@ class LeasedDriverTest {
         fake.lease("other", SHORT);
         long over = System.nanoTime() + SHORT.toNanos();
         fake.alive("ip", "dies");
-        await().atMost(PATIENCE).until(() -> System.nanoTime() - over > 0);
+        await().atMost(TIMEOUT).until(() -> System.nanoTime() - over > 0);
         assertThat(unleased(fake.alive("other", "1"))).isEqualTo(why);
         assertThat(fake.down("other", "1")).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.pids()).hasSize(2);

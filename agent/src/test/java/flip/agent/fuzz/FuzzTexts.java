@@ -26,7 +26,7 @@ final class FuzzTexts {
     private static final String MORE =
             of(5, 3, "192.0.2.1", servers("a", "b", "c", "e", "f") + notVoting("d"));
     private static final String LAST =
-            of(ClusterConfig.HIGHEST_VERSION, 1, "192.0.2.1", servers("a", "b") + notVoting("d"));
+            of(ClusterConfig.MAX_VERSION, 1, "192.0.2.1", servers("a", "b") + notVoting("d"));
 
     static final List<String> ALL =
             List.of(

@@ -6,7 +6,7 @@ import java.time.Duration;
 /** Limits for time and memory that an input may take. */
 public final class Limits {
     /** Time for a small input, ample even on a slow host under a fuzzer. */
-    private static final Duration LONGEST = Duration.ofSeconds(5);
+    private static final Duration MAX_LENGTH = Duration.ofSeconds(5);
 
     private static final int ATTEMPTS = 5;
     private static final long FREE_BYTES = 8L << 20;
@@ -30,7 +30,7 @@ public final class Limits {
         if (!cost.isWithin(limitBytes)) {
             throw new AssertionError(
                     "%d bytes took %s, which may be %d bytes in %s"
-                            .formatted(input.length, cost, limitBytes, LONGEST));
+                            .formatted(input.length, cost, limitBytes, MAX_LENGTH));
         }
     }
 
@@ -43,7 +43,7 @@ public final class Limits {
 
     private record Cost(Duration processor, long bytes) {
         private boolean isWithin(long limitBytes) {
-            return processor.compareTo(LONGEST) <= 0 && bytes <= limitBytes;
+            return processor.compareTo(MAX_LENGTH) <= 0 && bytes <= limitBytes;
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
 public final class NodeFuzz {
     private static final List<Integer> FIRST_MILLIS = List.of(0, 20, 290, 330, 500, 800);
     private static final List<Integer> PAUSE_MILLIS = List.of(1, 2, 5, 20, 60, 300);
-    private static final int MOST_STEPS = 40;
+    private static final int MAX_STEPS = 40;
 
     private NodeFuzz() {}
 
@@ -32,7 +32,7 @@ public final class NodeFuzz {
             }
         }
         street.passes(Duration.ofMillis(choices.of(FIRST_MILLIS)));
-        for (int step = 0; step < MOST_STEPS && !choices.isOver(); step++) {
+        for (int step = 0; step < MAX_STEPS && !choices.isOver(); step++) {
             happens(choices, street, liar);
         }
         street.houses().forEach(house -> house.isCutOff(false));

@@ -23,9 +23,9 @@ final class Street {
     private static final Duration NETWORK = Duration.ofMillis(1);
 
     /** Most events in one moment. A node that causes more never comes to rest. */
-    private static final int MOST_AT_ONCE = 20_000;
+    private static final int MAX_STEPS_PER_MOMENT = 20_000;
 
-    private static final int MOST_BODIES = 32;
+    private static final int MAX_BODIES = 32;
 
     private record Due(Moment at, long order, Runnable what) implements Comparable<Due> {
         @Override
@@ -91,7 +91,7 @@ final class Street {
 
     void carry(ServerId to, Message message) {
         bodies.addLast(message.body());
-        if (bodies.size() > MOST_BODIES) {
+        if (bodies.size() > MAX_BODIES) {
             bodies.removeFirst();
         }
         House house = houses.get(to);
@@ -106,7 +106,7 @@ final class Street {
         for (Due next = due.peek(); next != null && !next.at().isAfter(end); next = due.peek()) {
             due.remove();
             atOnce = next.at().isAfter(now) ? 0 : atOnce + 1;
-            if (atOnce > MOST_AT_ONCE) {
+            if (atOnce > MAX_STEPS_PER_MOMENT) {
                 throw new AssertionError("time stands still at " + now);
             }
             now = Moment.later(now, next.at());

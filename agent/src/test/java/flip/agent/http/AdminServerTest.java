@@ -186,12 +186,12 @@ class AdminServerTest {
         Path socket = bind(folder.resolve("flip.sock"), Health.HEALTHY).socket();
 
         String garbage = send(socket, "\u0001\u0002\u0003 what is this\r\n\r\n");
-        String longLine = get(socket, "/" + "x".repeat(AdminServer.LIMIT_LINE_BYTES));
+        String longLine = get(socket, "/" + "x".repeat(AdminServer.MAX_LINE_BYTES));
         String longBody =
                 send(
                         socket,
                         "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: "
-                                + (AdminServer.LIMIT_LARGE_BODY_BYTES + 1)
+                                + (AdminServer.MAX_LARGE_BODY_BYTES + 1)
                                 + "\r\n\r\n");
 
         assertThat(garbage).startsWith("HTTP/1.1 400");
@@ -205,11 +205,11 @@ class AdminServerTest {
         Path socket = bind(folder.resolve("flip.sock"), Health.HEALTHY).socket();
         List<SocketChannel> open = new ArrayList<>();
         try {
-            for (int each = 0; each < AdminServer.LIMIT_CONNECTIONS; each++) {
+            for (int each = 0; each < AdminServer.MAX_CONNECTIONS; each++) {
                 open.add(connected(socket));
             }
             // Only when all are counted is the next one over the limit.
-            assertThat(exchange(open.get(AdminServer.LIMIT_CONNECTIONS - 1)))
+            assertThat(exchange(open.get(AdminServer.MAX_CONNECTIONS - 1)))
                     .startsWith("HTTP/1.1 200");
             try (SocketChannel oneMore = connected(socket)) {
                 assertThat(oneMore.read(ByteBuffer.allocate(1))).isEqualTo(-1);
@@ -284,8 +284,7 @@ class AdminServerTest {
 
     @Test
     void aPathThatIsTooLongIsRefused() {
-        Path socket =
-                folder.resolve("x".repeat(Settings.LONGEST_SOCKET_BYTES)).resolve("flip.sock");
+        Path socket = folder.resolve("x".repeat(Settings.MAX_SOCKET_BYTES)).resolve("flip.sock");
 
         assertThatThrownBy(() -> bind(socket, Health.HEALTHY)).hasMessageContaining("too long");
     }

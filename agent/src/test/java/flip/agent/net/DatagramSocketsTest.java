@@ -65,7 +65,7 @@ class DatagramSocketsTest {
 
             flooded.awaitReceived(32);
             assertThat(flooded.count(NetworkEvent.REFUSED_NOT_AUTHENTIC) - before)
-                    .isLessThanOrEqualTo(2 * DatagramSockets.MOST_COSTLY_FORGERIES);
+                    .isLessThanOrEqualTo(2 * DatagramSockets.MAX_COSTLY_FORGERIES);
         }
     }
 
@@ -97,7 +97,7 @@ class DatagramSocketsTest {
         long most = Long.MAX_VALUE;
         Header header =
                 new Header(
-                        new ServerId("x".repeat(ServerId.LONGEST)),
+                        new ServerId("x".repeat(ServerId.MAX_BYTES)),
                         most,
                         most,
                         most,
@@ -115,7 +115,7 @@ class DatagramSocketsTest {
         byte[] payload = Wire.encode(new Message(header, ack));
 
         assertThat(payload.length + Sealer.OVERHEAD_BYTES)
-                .isLessThanOrEqualTo(PayloadIntake.LONGEST_CHEAP_BYTES);
+                .isLessThanOrEqualTo(PayloadIntake.MAX_CHEAP_BYTES);
     }
 
     private static DatagramSocket serverOf(TestPeer peer) throws Exception {
@@ -151,7 +151,7 @@ class DatagramSocketsTest {
                                 Thread.currentThread()
                                         .setUncaughtExceptionHandler(
                                                 (thread, fault) -> faults.add(fault));
-                                for (int junk = 1; junk < DatagramSockets.MOST_SHARED; junk++) {
+                                for (int junk = 1; junk < DatagramSockets.MAX_SHARED; junk++) {
                                     stranger.send(new DatagramPacket(new byte[1], 1, at));
                                 }
                                 stranger.send(new DatagramPacket(valid, valid.length, at));

@@ -91,7 +91,7 @@ class FormerAddressTest {
         addresses.received(victim, UnlistedAddressesTest.message(B, 1, 1, new Message.Ping()));
         assertThat(addresses.of(B)).contains(victim);
 
-        for (int number = 0; number < UnlistedAddresses.MOST_ANSWERS; number++) {
+        for (int number = 0; number < UnlistedAddresses.MAX_ANSWERS; number++) {
             send();
         }
 

@@ -19,7 +19,7 @@ class FrameOpenerTest {
     private static final InetSocketAddress FROM =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     private static final KeyRing KEYS = KeyRing.of("secret");
-    private static final int LONGEST = Sealer.PAYLOAD_LIMIT_BYTES;
+    private static final int MAX_LENGTH = Sealer.MAX_PAYLOAD_BYTES;
 
     private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
     private final List<Integer> lengths = new ArrayList<>();
@@ -49,26 +49,26 @@ class FrameOpenerTest {
 
     @Test
     void theLoopGetsOneLongFrameInATurn() throws InterruptedException {
-        offer(true, LONGEST);
-        offer(true, LONGEST - 1);
+        offer(true, MAX_LENGTH);
+        offer(true, MAX_LENGTH - 1);
         assertThat(lengths).isEmpty();
 
         turn();
-        assertThat(lengths).containsExactly(LONGEST);
+        assertThat(lengths).containsExactly(MAX_LENGTH);
         turn();
-        assertThat(lengths).containsExactly(LONGEST, LONGEST - 1);
+        assertThat(lengths).containsExactly(MAX_LENGTH, MAX_LENGTH - 1);
     }
 
     @Test
     void strangersTakeNoPlaceOfAServerAndComeAfterIt() throws InterruptedException {
-        assertThat(List.of(1, 2, 3, 4).stream().map(it -> offer(false, LONGEST)))
+        assertThat(List.of(1, 2, 3, 4).stream().map(it -> offer(false, MAX_LENGTH)))
                 .containsExactly(true, true, true, false);
         assertThat(offer(true, 7)).isTrue();
 
         turn();
         turn();
 
-        assertThat(lengths).containsExactly(LONGEST, 7);
+        assertThat(lengths).containsExactly(MAX_LENGTH, 7);
     }
 
     @Test

@@ -58,7 +58,7 @@ class InboundFrameTest {
     void anAnnouncedLengthAloneTakesNoMemory() {
         InboundFrame frame = new InboundFrame();
 
-        frame.take(Unpooled.buffer().writeInt(Sealer.FRAME_LIMIT_BYTES));
+        frame.take(Unpooled.buffer().writeInt(Sealer.MAX_FRAME_BYTES));
         assertThat(frame.heldBytes()).isZero();
 
         frame.take(Unpooled.buffer().writeZero(10));
@@ -70,8 +70,8 @@ class InboundFrameTest {
         assertThat(announce(0)).isEqualTo(Progress.TOO_SHORT);
         assertThat(announce(Sealer.OVERHEAD_BYTES - 1)).isEqualTo(Progress.TOO_SHORT);
         assertThat(announce(Sealer.OVERHEAD_BYTES)).isEqualTo(Progress.INCOMPLETE);
-        assertThat(announce(Sealer.FRAME_LIMIT_BYTES)).isEqualTo(Progress.INCOMPLETE);
-        assertThat(announce(Sealer.FRAME_LIMIT_BYTES + 1)).isEqualTo(Progress.TOO_LONG);
+        assertThat(announce(Sealer.MAX_FRAME_BYTES)).isEqualTo(Progress.INCOMPLETE);
+        assertThat(announce(Sealer.MAX_FRAME_BYTES + 1)).isEqualTo(Progress.TOO_LONG);
         assertThat(announce(Integer.MAX_VALUE)).isEqualTo(Progress.TOO_LONG);
         assertThat(announce(-1)).isEqualTo(Progress.TOO_LONG);
     }

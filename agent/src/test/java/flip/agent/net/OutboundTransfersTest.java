@@ -47,7 +47,7 @@ class OutboundTransfersTest {
     void aServerThatReadsNothingTakesFourPlacesUntilTheirTimeIsOver() throws Exception {
         TestPeer one = peer(Duration.ofMillis(1500));
         TestPeer two = peer(LONG);
-        byte[] payload = new byte[Sealer.PAYLOAD_LIMIT_BYTES / 5];
+        byte[] payload = new byte[Sealer.MAX_PAYLOAD_BYTES / 5];
 
         one.sendToAll(Collections.nCopies(10, withoutReader()), payload);
         assertThat(one.count(NetworkEvent.TRANSFER_DROPPED)).isEqualTo(6);
@@ -70,7 +70,7 @@ class OutboundTransfersTest {
             one.sendToUnlisted(withoutReader(), new byte[450_000]);
         }
 
-        one.send(two.at(), new byte[Sealer.PAYLOAD_LIMIT_BYTES]);
+        one.send(two.at(), new byte[Sealer.MAX_PAYLOAD_BYTES]);
 
         two.awaitReceived(1);
     }

@@ -116,8 +116,8 @@ class SealedEndpointTest {
         TestPeer one = peer("127.0.0.1", "secret");
         TestPeer two = peer("127.0.0.1", "secret");
 
-        one.send(two.at(), new byte[Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES]);
-        one.send(two.at(), new byte[Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES + 1]);
+        one.send(two.at(), new byte[Sealer.MAX_DATAGRAM_PAYLOAD_BYTES]);
+        one.send(two.at(), new byte[Sealer.MAX_DATAGRAM_PAYLOAD_BYTES + 1]);
 
         two.awaitReceived(2);
         assertThat(two.count(NetworkEvent.DATAGRAM_RECEIVED)).isEqualTo(1);
@@ -344,7 +344,7 @@ class SealedEndpointTest {
                 });
 
         flooded.awaitReceived(1 + 20 * 32);
-        assertThat(flooded.mostInATurn()).isLessThan(DatagramSockets.MOST_BEFORE_TIMERS + 32 + 20);
+        assertThat(flooded.mostInATurn()).isLessThan(DatagramSockets.MAX_BEFORE_TIMERS + 32 + 20);
     }
 
     @Test

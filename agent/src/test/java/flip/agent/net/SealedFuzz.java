@@ -26,8 +26,8 @@ public final class SealedFuzz {
 
     private static void notOurs(byte[] input) {
         Opener opener = new Opener(OURS);
-        refused(opener.open(input, Sealer.DATAGRAM_LIMIT_BYTES));
-        refused(opener.open(input, Sealer.FRAME_LIMIT_BYTES));
+        refused(opener.open(input, Sealer.MAX_DATAGRAM_BYTES));
+        refused(opener.open(input, Sealer.MAX_FRAME_BYTES));
         if (opener.subKeys.size() != 0) {
             throw new AssertionError("who has no key is remembered");
         }
@@ -55,7 +55,7 @@ public final class SealedFuzz {
                     case 2 -> Arrays.copyOf(sealed, sealed.length + 1 + place);
                     default -> flipped(sealed, place, 1 << (input[0] >> 2 & 7));
                 };
-        OpenResult openResult = new Opener(OURS).open(sent, Sealer.FRAME_LIMIT_BYTES);
+        OpenResult openResult = new Opener(OURS).open(sent, Sealer.MAX_FRAME_BYTES);
         if (sent != sealed) {
             refused(openResult);
         } else if (!(openResult instanceof OpenResult.Payload same)
@@ -85,7 +85,7 @@ public final class SealedFuzz {
             }
         }
         if (progress == InboundFrame.Progress.COMPLETE) {
-            refused(new Opener(OURS).open(frame.sealed(), Sealer.FRAME_LIMIT_BYTES));
+            refused(new Opener(OURS).open(frame.sealed(), Sealer.MAX_FRAME_BYTES));
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SealingTest {
-    private static final int LIMIT = Sealer.DATAGRAM_LIMIT_BYTES;
+    private static final int LIMIT = Sealer.MAX_DATAGRAM_BYTES;
     private static final byte[] HELLO = "hello".getBytes(StandardCharsets.UTF_8);
 
     private final SecureRandom random = new SecureRandom();
@@ -25,7 +25,7 @@ class SealingTest {
         Sealer sealer = new Sealer(KeyRing.of("secret"), random);
         Opener opener = new Opener(KeyRing.of("secret"));
 
-        for (int length = 0; length <= Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES; length += 193) {
+        for (int length = 0; length <= Sealer.MAX_DATAGRAM_PAYLOAD_BYTES; length += 193) {
             byte[] payload = new byte[length];
             new Random(length).nextBytes(payload);
 
@@ -145,14 +145,14 @@ class SealingTest {
         Opener opener = new Opener(KeyRing.of("secret"));
         Sealer sealer = new Sealer(KeyRing.of("secret"), random);
 
-        byte[] longest = sealer.seal(new byte[Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES]);
-        byte[] tooLong = sealer.seal(new byte[Sealer.DATAGRAM_PAYLOAD_LIMIT_BYTES + 1]);
+        byte[] longest = sealer.seal(new byte[Sealer.MAX_DATAGRAM_PAYLOAD_BYTES]);
+        byte[] tooLong = sealer.seal(new byte[Sealer.MAX_DATAGRAM_PAYLOAD_BYTES + 1]);
 
         assertThat(longest).hasSize(1200);
         assertThat(opener.open(longest, LIMIT)).isInstanceOf(OpenResult.Payload.class);
         assertThat(refusal(opener.open(tooLong, LIMIT))).isEqualTo(NetworkEvent.REFUSED_TOO_LONG);
-        assertThatThrownBy(() -> sealer.seal(new byte[Sealer.PAYLOAD_LIMIT_BYTES + 1]))
-                .hasMessageContaining(String.valueOf(Sealer.PAYLOAD_LIMIT_BYTES));
+        assertThatThrownBy(() -> sealer.seal(new byte[Sealer.MAX_PAYLOAD_BYTES + 1]))
+                .hasMessageContaining(String.valueOf(Sealer.MAX_PAYLOAD_BYTES));
     }
 
     @Test
@@ -180,11 +180,11 @@ class SealingTest {
         byte[] first = new Sealer(KeyRing.of("secret"), random).seal(HELLO);
         payload(opener.open(first, LIMIT));
 
-        for (int process = 0; process < Opener.LIMIT_SUB_KEYS + 10; process++) {
+        for (int process = 0; process < Opener.MAX_SUB_KEYS + 10; process++) {
             payload(opener.open(new Sealer(KeyRing.of("secret"), random).seal(HELLO), LIMIT));
         }
 
-        assertThat(opener.subKeys.size()).isEqualTo(Opener.LIMIT_SUB_KEYS);
+        assertThat(opener.subKeys.size()).isEqualTo(Opener.MAX_SUB_KEYS);
         assertThat(payload(opener.open(first, LIMIT))).isEqualTo(HELLO);
     }
 

@@ -25,7 +25,7 @@ final class TestPeer implements AutoCloseable {
     record Received(InetSocketAddress from, byte[] payload, String thread) {}
 
     private static final String THREAD = "net-test";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     final List<Received> received = new CopyOnWriteArrayList<>();
     private final EventLoopGroup group;
@@ -125,7 +125,7 @@ final class TestPeer implements AutoCloseable {
 
     /** Waits with a long limit and short pauses. */
     static ConditionFactory patiently() {
-        return await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
+        return await().atMost(TIMEOUT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
     }
 
     void awaitReceived(int number) {

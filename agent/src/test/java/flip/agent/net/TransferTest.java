@@ -55,10 +55,10 @@ class TransferTest {
         TestPeer one = peer(LONG);
         TestPeer two = peer(LONG);
 
-        one.send(two.at(), new byte[Sealer.PAYLOAD_LIMIT_BYTES]);
+        one.send(two.at(), new byte[Sealer.MAX_PAYLOAD_BYTES]);
 
         two.awaitReceived(1);
-        assertThat(two.received.get(0).payload()).hasSize(Sealer.PAYLOAD_LIMIT_BYTES);
+        assertThat(two.received.get(0).payload()).hasSize(Sealer.MAX_PAYLOAD_BYTES);
     }
 
     @Test
@@ -90,7 +90,7 @@ class TransferTest {
         TestPeer two = peer(LONG);
         byte[] flipped = frame("secret", 10_000);
         flipped[flipped.length - 1] ^= 1;
-        byte[] oneTooLong = ByteBuffer.allocate(4).putInt(Sealer.FRAME_LIMIT_BYTES + 1).array();
+        byte[] oneTooLong = ByteBuffer.allocate(4).putInt(Sealer.MAX_FRAME_BYTES + 1).array();
 
         sendAndAwaitEnd(two, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         sendAndAwaitEnd(two, oneTooLong);
@@ -194,12 +194,11 @@ class TransferTest {
                     socket.connect(two.at());
                 }
             }
-            two.awaitCount(
-                    NetworkEvent.CONNECTION_REFUSED, 75 - InboundTransfers.LIMIT_CONNECTIONS);
+            two.awaitCount(NetworkEvent.CONNECTION_REFUSED, 75 - InboundTransfers.MAX_CONNECTIONS);
         } finally {
             close(sockets);
         }
-        two.awaitCount(NetworkEvent.CONNECTION_CUT, InboundTransfers.LIMIT_CONNECTIONS);
+        two.awaitCount(NetworkEvent.CONNECTION_CUT, InboundTransfers.MAX_CONNECTIONS);
         assertThat(two.count(NetworkEvent.CONNECTION_REFUSED)).isEqualTo(75 - 64);
     }
 
@@ -208,8 +207,8 @@ class TransferTest {
         TestPeer one = peer(LONG);
         TestPeer two = peer(LONG);
         byte[] part =
-                ByteBuffer.allocate(Sealer.FRAME_LIMIT_BYTES - 10)
-                        .putInt(Sealer.FRAME_LIMIT_BYTES)
+                ByteBuffer.allocate(Sealer.MAX_FRAME_BYTES - 10)
+                        .putInt(Sealer.MAX_FRAME_BYTES)
                         .array();
         List<Socket> sockets = new ArrayList<>();
         try {
@@ -230,7 +229,7 @@ class TransferTest {
                 .pollInterval(SHORT)
                 .until(
                         () -> {
-                            one.send(two.at(), new byte[Sealer.PAYLOAD_LIMIT_BYTES]);
+                            one.send(two.at(), new byte[Sealer.MAX_PAYLOAD_BYTES]);
                             return !two.received.isEmpty();
                         });
     }
@@ -281,7 +280,7 @@ class TransferTest {
     @Test
     void forgedFramesAreNotOpenedAsFastAsTheyCome() throws Exception {
         TestPeer two = peer(LONG);
-        byte[] forged = frame("another key", Sealer.PAYLOAD_LIMIT_BYTES);
+        byte[] forged = frame("another key", Sealer.MAX_PAYLOAD_BYTES);
 
         for (int number = 0; number < 50; number++) {
             sendAndAwaitEnd(two, forged);

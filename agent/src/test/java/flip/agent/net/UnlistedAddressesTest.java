@@ -148,11 +148,11 @@ class UnlistedAddressesTest {
     void anAddressFromAMessageGetsFewAnswersUntilTheNextMessage(long echo) {
         say(SAID);
         unlistedAddresses.received(THERE, ping(5, echo));
-        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MOST_ANSWERS);
+        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MAX_ANSWERS);
 
         unlistedAddresses.received(THERE, ping(6, echo));
 
-        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MOST_ANSWERS);
+        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MAX_ANSWERS);
     }
 
     @Test
@@ -164,7 +164,7 @@ class UnlistedAddressesTest {
 
         unlistedAddresses.received(THERE, ping(6, SAID));
 
-        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MOST_ANSWERS);
+        assertThat(delivered(100)).isEqualTo(UnlistedAddresses.MAX_ANSWERS);
     }
 
     /** Sends so many messages, and counts those that had an address. */
@@ -192,7 +192,7 @@ class UnlistedAddressesTest {
         unlistedAddresses.received(HERE, ping(1, 0));
         ServerId silent = new ServerId("silent");
         unlistedAddresses.received(HERE, message(silent, 1, 0, new Message.Ping()));
-        for (int other = 0; other < UnlistedAddresses.MOST - 1; other++) {
+        for (int other = 0; other < UnlistedAddresses.MAX_SERVERS - 1; other++) {
             unlistedAddresses.received(HERE, ping(2 + other, 0));
             unlistedAddresses.received(
                     HERE, message(new ServerId("other" + other), 1, 0, new Message.Ping()));

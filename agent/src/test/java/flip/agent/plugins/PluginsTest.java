@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PluginsTest {
-    private static final Duration LIMIT = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     @TempDir private Path folder;
 
@@ -89,9 +89,9 @@ class PluginsTest {
                         }));
         plugins.add("good", new Doing("good", () -> Optional.of("cold")));
 
-        assertThat(plugins.failure("bad", "web", LIMIT)).isEmpty();
+        assertThat(plugins.failure("bad", "web", TIMEOUT)).isEmpty();
 
-        assertThat(plugins.failure("good", "web", LIMIT)).contains("cold");
+        assertThat(plugins.failure("good", "web", TIMEOUT)).contains("cold");
         assertThat(plugins.problems().toString())
                 .containsSubsequence(
                         "bad (check) is switched off", "deep", "broken.jar is switched off");
@@ -152,12 +152,12 @@ class PluginsTest {
                         "slow",
                         () -> calls.incrementAndGet() == 1 ? answer.join() : Optional.of("cold")));
 
-        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
-        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        assertThat(plugins.failure("slow", "web", TIMEOUT)).isEmpty();
+        assertThat(plugins.failure("slow", "web", TIMEOUT)).isEmpty();
         assertThat(plugins.problems()).singleElement().asString().contains("while a call hangs");
         answer.complete(Optional.empty());
 
-        await().until(() -> plugins.failure("slow", "web", LIMIT).equals(Optional.of("cold")));
+        await().until(() -> plugins.failure("slow", "web", TIMEOUT).equals(Optional.of("cold")));
         assertThat(plugins.problems()).isEmpty();
     }
 
@@ -167,7 +167,7 @@ class PluginsTest {
         Plugins plugins = Plugins.load(folder);
         plugins.add("slow", new Doing("slow", answer::join));
 
-        assertThat(plugins.failure("slow", "web", LIMIT)).isEmpty();
+        assertThat(plugins.failure("slow", "web", TIMEOUT)).isEmpty();
         answer.complete(Optional.empty());
 
         assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
@@ -181,7 +181,7 @@ class PluginsTest {
                                 List.of("x"),
                                 Map.of(),
                                 folder,
-                                LIMIT,
+                                TIMEOUT,
                                 down,
                                 ScriptRun.NO_LEASE))
                 .join();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The agent's clock, with other clocks that stand still and jump. */
 class AgentClockTest {
-    private static final Duration LIMIT = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofMillis(100);
 
     private long nano = 1_000_000_000L;
     private long wall = 500_000_000_000L;
@@ -29,7 +29,7 @@ class AgentClockTest {
         for (int look = 0; look < 1000; look++) {
             pass(Duration.ofMillis(7));
 
-            assertThat(clock.wallRanAhead(LIMIT)).isFalse();
+            assertThat(clock.wallRanAhead(TIMEOUT)).isFalse();
         }
         assertThat(clock.now()).isEqualTo(new Moment(1_000_000_000L + 7_000_000_000L));
     }
@@ -38,15 +38,15 @@ class AgentClockTest {
     void aJumpOfTheWallClockIsReportedOnce() {
         wall += 101_000_000;
 
-        assertThat(clock.wallRanAhead(LIMIT)).isTrue();
-        assertThat(clock.wallRanAhead(LIMIT)).isFalse();
+        assertThat(clock.wallRanAhead(TIMEOUT)).isTrue();
+        assertThat(clock.wallRanAhead(TIMEOUT)).isFalse();
     }
 
     @Test
     void aWallClockThatIsSetBackHasNoEffect() {
         wall -= 3_600_000_000_000L;
 
-        assertThat(clock.wallRanAhead(LIMIT)).isFalse();
+        assertThat(clock.wallRanAhead(TIMEOUT)).isFalse();
     }
 
     @Test
@@ -55,7 +55,7 @@ class AgentClockTest {
             pass(Duration.ofSeconds(1));
             wall += 500_000; // The highest rate of adjtime.
 
-            assertThat(clock.wallRanAhead(LIMIT)).isFalse();
+            assertThat(clock.wallRanAhead(TIMEOUT)).isFalse();
         }
     }
 
@@ -65,11 +65,11 @@ class AgentClockTest {
         AgentClock busy = new AgentClock(() -> nano += step[0], () -> wall, Path.of("/dev/null"));
         wall += 90_000_000;
 
-        assertThat(busy.wallRanAhead(LIMIT)).isFalse();
+        assertThat(busy.wallRanAhead(TIMEOUT)).isFalse();
 
         step[0] = 0;
         wall += 100_000_000;
-        assertThat(busy.wallRanAhead(LIMIT)).isTrue();
+        assertThat(busy.wallRanAhead(TIMEOUT)).isTrue();
     }
 
     @Test
@@ -99,7 +99,7 @@ class AgentClockTest {
     @Test
     void theTimeLeftIncludesASuspensionSinceTheLastCheck() {
         pass(Duration.ofSeconds(1));
-        assertThat(clock.wallRanAhead(LIMIT)).isFalse();
+        assertThat(clock.wallRanAhead(TIMEOUT)).isFalse();
         wall += 4_000_000_000L;
 
         Supplier<Duration> left = clock.left(clock.now().plus(Duration.ofSeconds(3)));
@@ -130,13 +130,13 @@ class AgentClockTest {
         AgentClock host = new AgentClock(() -> nano, () -> wall, uptime);
 
         wall += 50_000_000;
-        assertThat(host.wallRanAhead(LIMIT)).as("the clock was set").isFalse();
+        assertThat(host.wallRanAhead(TIMEOUT)).as("the clock was set").isFalse();
 
         wall += 50_000_000;
         Files.writeString(uptime, "70.05 1.00");
-        assertThat(host.wallRanAhead(LIMIT)).as("the host was suspended").isTrue();
+        assertThat(host.wallRanAhead(TIMEOUT)).as("the host was suspended").isTrue();
 
         wall += 50_000_000;
-        assertThat(host.wallRanAhead(LIMIT)).as("the clock was set again").isFalse();
+        assertThat(host.wallRanAhead(TIMEOUT)).as("the clock was set again").isFalse();
     }
 }

@@ -41,7 +41,7 @@ class DriverAdapterTest {
 
     @BeforeEach
     void make() throws IOException {
-        fake = new FakeDriver(folder, FakeDriver.PATIENCE);
+        fake = new FakeDriver(folder, FakeDriver.TIMEOUT);
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ class DriverAdapterTest {
 
     private void runs(DriverAdapter driverAdapter, Verb verb, String datum) {
         driverAdapter.run(
-                fake.asked(verb, "ip", datum, FakeDriver.PATIENCE),
+                fake.asked(verb, "ip", datum, FakeDriver.TIMEOUT),
                 (run, runOutcome) -> events.add(new Event.RunEnded(run, runOutcome)),
                 events::add);
     }
@@ -103,7 +103,7 @@ class DriverAdapterTest {
     private List<String> heard(DriverAdapter driverAdapter) {
         int before = events.size();
         runs(driverAdapter, Verb.DOWN, "mark");
-        await().atMost(FakeDriver.PATIENCE).until(() -> events.size() > before);
+        await().atMost(FakeDriver.TIMEOUT).until(() -> events.size() > before);
         return fake.heard().stream().filter(line -> !line.contains(" mark ")).toList();
     }
 
@@ -234,7 +234,7 @@ class DriverAdapterTest {
         DriverAdapter driverAdapter = driving("freeze");
         runs(driverAdapter, Verb.ALIVE, "removed");
 
-        await().atMost(FakeDriver.PATIENCE)
+        await().atMost(FakeDriver.TIMEOUT)
                 .until(
                         () ->
                                 events.contains(

@@ -97,7 +97,7 @@ class CancelledScriptTest {
     void aRunThatWaitsIsCancelledWithoutEverStarting() throws IOException {
         scripts.with("block", "while [ ! -e go ]; do sleep 0.1; done").with("mark", ": >marked");
         List<CompletableFuture<RunOutcome>> blocks = new ArrayList<>();
-        for (int i = 0; i < ScriptRunner.MOST_AT_A_TIME; i++) {
+        for (int i = 0; i < ScriptRunner.MAX_CONCURRENT; i++) {
             blocks.add(scripts.start(scripts.asked("block", TestScripts.LONG)));
         }
         ScriptRun last = scripts.asked("mark", TestScripts.LONG);

@@ -30,7 +30,7 @@ class LoweringRunsTest {
     @Test
     void aReleaseDoesNotWaitForHungRuns() {
         List<CompletableFuture<RunOutcome>> hanging = new ArrayList<>();
-        for (int i = 0; i <= ScriptRunner.MOST_AT_A_TIME; i++) {
+        for (int i = 0; i <= ScriptRunner.MAX_CONCURRENT; i++) {
             hanging.add(scripts.start(scripts.asked("hang", Duration.ofHours(1))));
             hanging.add(scripts.start(scripts.lowering("hang")));
         }

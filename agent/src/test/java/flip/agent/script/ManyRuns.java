@@ -24,11 +24,11 @@ final class ManyRuns {
         Path folder = Path.of(arguments[0]);
         Path gate = Path.of(arguments[1]);
         byte[] ballast = new byte[BALLAST_BYTES];
-        CountDownLatch up = new CountDownLatch(ScriptRunner.MOST_RELEASING);
+        CountDownLatch up = new CountDownLatch(ScriptRunner.MAX_RELEASING);
         List<CompletableFuture<RunOutcome>> ends = new ArrayList<>();
         try (ScriptRunner runner = new ScriptRunner(new ScriptFolders(List.of(folder)));
                 RandomAccessFile lines = new RandomAccessFile(gate.toFile(), "rw")) {
-            for (int i = 0; i < ScriptRunner.MOST_RELEASING; i++) {
+            for (int i = 0; i < ScriptRunner.MAX_RELEASING; i++) {
                 ScriptRun run =
                         new ScriptRun(
                                 i,
@@ -45,7 +45,7 @@ final class ManyRuns {
                 throw new AssertionError(up.getCount() + " of them are not up");
             }
             lines.write(
-                    "\n".repeat(ScriptRunner.MOST_RELEASING).getBytes(StandardCharsets.US_ASCII));
+                    "\n".repeat(ScriptRunner.MAX_RELEASING).getBytes(StandardCharsets.US_ASCII));
             for (CompletableFuture<RunOutcome> end : ends) {
                 RunOutcome how = end.get(2, TimeUnit.MINUTES);
                 if (!(how instanceof RunOutcome.Succeeded)) {

@@ -52,6 +52,6 @@ class ManyRunsTest {
         }
 
         assertThat(process.exitValue()).as(Files.readString(said)).isZero();
-        assertThat(Files.readString(said)).contains(ScriptRunner.MOST_RELEASING + " ran beside");
+        assertThat(Files.readString(said)).contains(ScriptRunner.MAX_RELEASING + " ran beside");
     }
 }

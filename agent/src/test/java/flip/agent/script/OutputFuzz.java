@@ -20,11 +20,11 @@ public final class OutputFuzz {
         if (!lines.equals(lines(input, 1 + input.length % 7))) {
             throw new AssertionError("the lines depend on how the output arrives");
         }
-        if (lines.size() > OutputLines.MOST_LINES + 1) {
+        if (lines.size() > OutputLines.MAX_LINES + 1) {
             throw new AssertionError(lines.size() + " lines");
         }
         for (String line : lines) {
-            if (line.length() > OutputLines.LONGEST_LINE_BYTES
+            if (line.length() > OutputLines.MAX_LINE_BYTES
                     || line.chars().anyMatch(c -> c != '\t' && Character.isISOControl(c))) {
                 throw new AssertionError("no line for a log: " + line);
             }

@@ -71,7 +71,7 @@ class OutputLinesTest {
             print(line);
         }
 
-        assertThat(seen).hasSize(OutputLines.MOST_BYTES / line.length());
+        assertThat(seen).hasSize(OutputLines.MAX_BYTES / line.length());
         assertThat(lines.isFull()).isTrue();
 
         lines.end();
@@ -81,9 +81,9 @@ class OutputLinesTest {
 
     @Test
     void exactlyAsManyLinesAsAllowedIsNotTooMany() {
-        printAll("x\n".repeat(OutputLines.MOST_LINES));
+        printAll("x\n".repeat(OutputLines.MAX_LINES));
 
-        assertThat(seen).hasSize(OutputLines.MOST_LINES).allMatch("x"::equals);
+        assertThat(seen).hasSize(OutputLines.MAX_LINES).allMatch("x"::equals);
     }
 
     private void printAll(String... parts) {

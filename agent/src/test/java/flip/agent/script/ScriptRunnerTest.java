@@ -152,7 +152,7 @@ class ScriptRunnerTest {
         scripts.with("stuck", "echo stuck").with("mark", ": >marked");
         CountDownLatch never = new CountDownLatch(1);
         List<CompletableFuture<RunOutcome>> stuck = new ArrayList<>();
-        for (int i = 0; i < ScriptRunner.MOST_AT_A_TIME; i++) {
+        for (int i = 0; i < ScriptRunner.MAX_CONCURRENT; i++) {
             stuck.add(
                     scripts.runner.run(
                             scripts.asked("stuck", SHORT),
@@ -215,7 +215,7 @@ class ScriptRunnerTest {
                 .isInstanceOfSatisfying(
                         RunOutcome.Failed.class,
                         failed -> assertThat(failed.reason()).contains("exit code 4"));
-        assertThat(scripts.printed).hasSize(OutputLines.MOST_LINES + 1);
+        assertThat(scripts.printed).hasSize(OutputLines.MAX_LINES + 1);
         assertThat(scripts.printed)
                 .last()
                 .asString()
@@ -232,7 +232,7 @@ class ScriptRunnerTest {
 
         assertThat(outcome).matches(TestScripts::isTimedOut);
         assertThat(outcome.took()).isLessThan(Duration.ofSeconds(20));
-        assertThat(scripts.printed).hasSize(OutputLines.MOST_LINES + 1);
+        assertThat(scripts.printed).hasSize(OutputLines.MAX_LINES + 1);
     }
 
     @Test
@@ -254,7 +254,7 @@ class ScriptRunnerTest {
         for (int i = 0; i < 100; i++) {
             runs.add(scripts.start(scripts.asked("count", TestScripts.LONG, "r" + i)));
         }
-        await().atMost(30, SECONDS).until(() -> running() == ScriptRunner.MOST_AT_A_TIME);
+        await().atMost(30, SECONDS).until(() -> running() == ScriptRunner.MAX_CONCURRENT);
 
         Files.createFile(scripts.folder.resolve("go"));
 
@@ -264,7 +264,7 @@ class ScriptRunnerTest {
         try (Stream<Path> files = Files.list(scripts.folder.resolve("most"))) {
             for (Path file : files.toList()) {
                 assertThat(Integer.parseInt(Files.readString(file).strip()))
-                        .isBetween(1, ScriptRunner.MOST_AT_A_TIME);
+                        .isBetween(1, ScriptRunner.MAX_CONCURRENT);
             }
         }
     }

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BoundedAsyncAppenderTest {
-    private static final int LIMIT_BYTES = 14 * BoundedAsyncAppender.MIN_LINE_BYTES;
+    private static final int MAX_BYTES = 14 * BoundedAsyncAppender.MIN_LINE_BYTES;
 
     private final Reader reader = new Reader();
     private final BoundedAsyncAppender queue =
-            new BoundedAsyncAppender("test", reader, LIMIT_BYTES, this::missing);
+            new BoundedAsyncAppender("test", reader, MAX_BYTES, this::missing);
 
     /** Output that takes a line for each permit, or refuses it. */
     private static final class Reader implements BoundedAsyncAppender.Output {
@@ -66,7 +66,7 @@ class BoundedAsyncAppenderTest {
     @Test
     void aLineThatIsLongerThanTheQueueIsWrittenToo() {
         reader.permits.release(1000);
-        log("x".repeat(LIMIT_BYTES + 1));
+        log("x".repeat(MAX_BYTES + 1));
         await().until(() -> reader.lines().size() == 1);
 
         log("line 1");

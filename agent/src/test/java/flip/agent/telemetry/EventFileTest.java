@@ -56,7 +56,7 @@ class EventFileTest {
             }
 
             assertThat(file.after(0))
-                    .hasSizeBetween(EventFile.LIMIT_BYTES / 2000, EventFile.LIMIT_BYTES / 950);
+                    .hasSizeBetween(EventFile.MAX_BYTES / 2000, EventFile.MAX_BYTES / 950);
         }
     }
 

@@ -34,9 +34,9 @@ final class Crowd implements AutoCloseable {
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(10);
 
     /** Each look at the status of 50 servers takes time from a voter that has none to spare. */
-    private static final Duration LOOK_PERIOD = Duration.ofSeconds(1);
+    private static final Duration POLL_PERIOD = Duration.ofSeconds(1);
 
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** As `flip validate` says it: of a voter first, then of another server. */
     private static final Pattern PROMISED = Pattern.compile("sends? about (\\d+) packets");
@@ -78,10 +78,10 @@ final class Crowd implements AutoCloseable {
         long begin = System.nanoTime();
         for (String voter : file.serverIds().stream().limit(VOTERS).toList()) {
             while (!isAllUp(voter)) {
-                if (since(begin).compareTo(LIMIT) > 0) {
+                if (since(begin).compareTo(TIMEOUT) > 0) {
                     throw new IllegalStateException("not all servers are up\n" + agents.tell());
                 }
-                Arena.letPass(LOOK_PERIOD);
+                Arena.letPass(POLL_PERIOD);
             }
         }
     }
@@ -165,7 +165,7 @@ final class Crowd implements AutoCloseable {
 
     private long awaitAnswer(long after, String notFrom) {
         return lab.answers()
-                .await(Contender.ADDRESS, after, it -> !it.host().equals(notFrom), LIMIT)
+                .await(Contender.ADDRESS, after, it -> !it.host().equals(notFrom), TIMEOUT)
                 .orElseThrow(() -> new IllegalStateException("no answer\n" + agents.tell()))
                 .at();
     }

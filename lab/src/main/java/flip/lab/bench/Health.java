@@ -40,7 +40,7 @@ public final class Health {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** Long enough for the warm-up of the agents, which would else compete for the processors. */
-    private static final Duration STANDS = Duration.ofSeconds(12);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(12);
 
     private Health() {}
 
@@ -99,7 +99,8 @@ public final class Health {
             }
             web.awaitAnswer(Contender.OWNER);
             Arena.letPass(
-                    STANDS.plusNanos(ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
+                    SETTLE_TIME.plusNanos(
+                            ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
             long before = web.awaitAnswer(Contender.OWNER);
             web.cause(trouble, Contender.OWNER);
             Figures figures =

@@ -15,7 +15,7 @@ record IdlePart(Duration length) implements Part {
     private static final Duration BUSY_BELOW = Duration.ofMillis(500);
 
     /** Time for the steps before and after the measurement itself. */
-    private static final Duration ROOM = Duration.ofMinutes(1);
+    private static final Duration TIME_MARGIN = Duration.ofMinutes(1);
 
     @Override
     public String name() {
@@ -46,7 +46,7 @@ record IdlePart(Duration length) implements Part {
         Contender contender = arena.contender();
         boolean busy = contender.period().compareTo(BUSY_BELOW) < 0;
         String name = contender.name() + (busy ? ", two busy loops" : "");
-        try (BusyLoops loops = BusyLoops.start(busy ? 2 : 0, length.plus(ROOM))) {
+        try (BusyLoops loops = BusyLoops.start(busy ? 2 : 0, length.plus(TIME_MARGIN))) {
             long start = System.nanoTime();
             long suspicions = contender.suspicions();
             long alarms = contender.alarms();

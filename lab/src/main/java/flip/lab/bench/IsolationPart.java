@@ -21,7 +21,7 @@ record IsolationPart(int runs) implements Part {
     /** Time after the heal in which nothing may change, and the client must get its answers. */
     private static final Duration CALM = Duration.ofSeconds(2);
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @Override
     public String name() {
@@ -94,11 +94,11 @@ record IsolationPart(int runs) implements Part {
                     && arena.lab().timeline().holders(Contender.ADDRESS).size() == 1) {
                 return;
             }
-            if (to - healed > LIMIT.toNanos()) {
+            if (to - healed > TIMEOUT.toNanos()) {
                 throw new IllegalStateException(
                         arena.contender().name()
                                 + ": the client does not reach one server within "
-                                + LIMIT
+                                + TIMEOUT
                                 + " of the heal\n"
                                 + arena.lab().timeline().tell(healed)
                                 + arena.contender().tell());

@@ -28,7 +28,7 @@ final class ManyAddresses {
                     .toList();
 
     private static final Duration PAUSE = Duration.ofSeconds(10);
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private ManyAddresses() {}
 
@@ -79,7 +79,7 @@ final class ManyAddresses {
     private static double secondsUntilHeld(Laboratory lab, List<String> by, long since) {
         for (String address : ADDRESSES) {
             if (!lab.timeline()
-                    .await(now -> now.holders(address).stream().anyMatch(by::contains), LIMIT)) {
+                    .await(now -> now.holders(address).stream().anyMatch(by::contains), TIMEOUT)) {
                 throw new IllegalStateException("none of " + by + " has " + address);
             }
         }

@@ -42,7 +42,7 @@ public final class Scale {
     private static final List<Integer> SIZES = List.of(3, 7, 13, 25, 50);
 
     /** Above this size, two cores are too few for heartbeats of a second. */
-    private static final int MOST_OF_A_SECOND = 25;
+    private static final int MAX_SERVERS_AT_ONE_SECOND = 25;
 
     private static final Duration PAUSE = Duration.ofSeconds(10);
     private static final Duration WATCHED = Duration.ofSeconds(20);
@@ -116,7 +116,7 @@ public final class Scale {
 
     private static String row(int size) {
         Timings timings =
-                size > MOST_OF_A_SECOND
+                size > MAX_SERVERS_AT_ONE_SECOND
                         ? Timings.DOCUMENTED.withHalfTheHeartbeats()
                         : Timings.DOCUMENTED;
         try (Crowd crowd = new Crowd(size, timings)) {

@@ -35,7 +35,7 @@ record Section(Part part, FiguresTable table, List<String> failures) {
         }
         if (part.isFirstFault()) {
             return "%d runs of each contender, by turns. Each is the first fault of a cluster that has stood for %d s."
-                    .formatted(part.runs(), Turns.STANDING.toSeconds());
+                    .formatted(part.runs(), Turns.SETTLE_TIME.toSeconds());
         }
         return "%d runs of each contender, in turns of %d. All start anew for each turn."
                 .formatted(part.runs(), Turns.runsPerTurn(part));

@@ -21,7 +21,7 @@ final class Turns {
     private static final int RUNS_PER_TURN = 5;
 
     /** Time for which a cluster stands before its first fault. */
-    static final Duration STANDING = Duration.ofMinutes(1);
+    static final Duration SETTLE_TIME = Duration.ofMinutes(1);
 
     private final Part part;
     private final List<Entrant> entrants;
@@ -82,7 +82,7 @@ final class Turns {
             }
         }
         if (part.isFirstFault()) {
-            letPass.accept(STANDING);
+            letPass.accept(SETTLE_TIME);
         }
         started.forEach((entrant, stand) -> measure(entrant, stand, first, last));
     }

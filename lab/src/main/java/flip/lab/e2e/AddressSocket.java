@@ -16,9 +16,9 @@ final class AddressSocket implements AutoCloseable {
     private static final int ROUTE_PROTOCOL = 0;
     private static final int GROUPS = 0x10 | 0x100;
     private static final int SOCKET_ADDRESS_BYTES = 12;
-    private static final int DATAGRAM_LIMIT_BYTES = 1 << 16;
-    private static final int CONTROL_LIMIT_BYTES = 64;
-    private static final int QUEUE_LIMIT_BYTES = 1 << 22;
+    private static final int MAX_DATAGRAM_BYTES = 1 << 16;
+    private static final int MAX_CONTROL_BYTES = 64;
+    private static final int MAX_QUEUE_BYTES = 1 << 22;
 
     /** Time after which the reader looks again whether it should end. */
     private static final long RECEIVE_TIMEOUT_MICROS = 100_000;
@@ -27,8 +27,8 @@ final class AddressSocket implements AutoCloseable {
     record Received(int namespace, ByteBuffer datagram) {}
 
     private final int descriptor;
-    private final Memory bytes = new Memory(DATAGRAM_LIMIT_BYTES);
-    private final Memory control = new Memory(CONTROL_LIMIT_BYTES);
+    private final Memory bytes = new Memory(MAX_DATAGRAM_BYTES);
+    private final Memory control = new Memory(MAX_CONTROL_BYTES);
     private final Memory vector = new Memory(16);
     private final Memory header = new Memory(56);
 
@@ -46,7 +46,7 @@ final class AddressSocket implements AutoCloseable {
             number.setInt(0, 1);
             Linux.setsockopt(
                     descriptor, Linux.SOL_NETLINK, Linux.NETLINK_LISTEN_ALL_NSID, number, 4);
-            number.setInt(0, QUEUE_LIMIT_BYTES);
+            number.setInt(0, MAX_QUEUE_BYTES);
             Linux.setsockopt(descriptor, Linux.SOL_SOCKET, Linux.SO_RCVBUFFORCE, number, 4);
             timeout.setLong(0, 0);
             timeout.setLong(8, RECEIVE_TIMEOUT_MICROS);

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 /** Agents of one cluster. The launcher starts each on its own host, with its own folder. */
 public final class Agents implements AutoCloseable {
-    private static final int TOLD_LINES = 60;
-    private static final Duration RELEASE_LIMIT = Duration.ofSeconds(30);
+    private static final int REPORTED_LINES = 60;
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
 
     /** Time limit for {@code flip recover}, longer than the command itself waits. */
-    private static final Duration RECOVER_LIMIT = Duration.ofSeconds(90);
+    private static final Duration RECOVER_TIMEOUT = Duration.ofSeconds(90);
 
     private final Laboratory lab;
     private final ClusterFile file;
@@ -87,7 +87,7 @@ public final class Agents implements AutoCloseable {
         command.addAll(List.of("--yes", "-s", socket(host).toString()));
         Daemon recover =
                 Daemon.start(lab.host(host), command, Map.of(), folder.resolve("recover.log"));
-        if (!recover.awaitEnd(RECOVER_LIMIT)) {
+        if (!recover.awaitEnd(RECOVER_TIMEOUT)) {
             recover.kill();
             throw new IllegalStateException("flip recover does not end: " + recover.lines());
         }
@@ -108,7 +108,7 @@ public final class Agents implements AutoCloseable {
                         host);
         Daemon release =
                 Daemon.start(lab.host(host), command, Map.of(), folder.resolve("release.log"));
-        if (!release.awaitEnd(RELEASE_LIMIT)) {
+        if (!release.awaitEnd(RELEASE_TIMEOUT)) {
             release.kill();
             throw new IllegalStateException("flip release does not end: " + release.lines());
         }
@@ -198,7 +198,7 @@ public final class Agents implements AutoCloseable {
                 (name, daemon) -> {
                     List<String> lines = daemon.lines();
                     List<String> last =
-                            lines.subList(Math.max(0, lines.size() - TOLD_LINES), lines.size());
+                            lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size());
                     text.append("--- ")
                             .append(name)
                             .append(" (")

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /** Answers that the client got: from which host, and when. */
 public final class Answers {
     /** Most answers that are kept: a quarter of an hour at the highest rate. */
-    private static final int LIMIT = 1_000_000;
+    private static final int MAX_RESPONSES = 1_000_000;
 
     /**
      * Answer from a host. Both times are on the client's clock: when the question left, and when
@@ -24,7 +24,7 @@ public final class Answers {
 
     synchronized void add(String address, Answer answer) {
         Deque<Answer> answers = byAddress.computeIfAbsent(address, each -> new ArrayDeque<>());
-        if (answers.size() == LIMIT) {
+        if (answers.size() == MAX_RESPONSES) {
             answers.removeFirst();
         }
         answers.addLast(answer);

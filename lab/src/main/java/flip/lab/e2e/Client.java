@@ -22,7 +22,7 @@ public final class Client implements AutoCloseable {
     /** The number of an address and the moment of asking. */
     static final int QUESTION_BYTES = Integer.BYTES + Long.BYTES;
 
-    static final int ANSWER_LIMIT_BYTES = 256;
+    static final int MAX_ANSWER_BYTES = 256;
 
     private final Answers answers = new Answers();
     private final Alarm alarm = new Alarm("the client");
@@ -79,7 +79,7 @@ public final class Client implements AutoCloseable {
 
     private void ask() {
         try {
-            ByteBuffer buffer = ByteBuffer.allocate(ANSWER_LIMIT_BYTES);
+            ByteBuffer buffer = ByteBuffer.allocate(MAX_ANSWER_BYTES);
             long next = System.nanoTime();
             while (!closing) {
                 long now = System.nanoTime();

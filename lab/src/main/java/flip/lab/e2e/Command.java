@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs short commands to their end. */
 public final class Command {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int OUTPUT_LIMIT_BYTES = 1 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
     private Command() {}
 
@@ -26,7 +26,7 @@ public final class Command {
 
     /** Runs a command that has to succeed, with this text on its standard input. */
     public static String feed(String input, String... words) {
-        Result result = attempt(input, LIMIT, words);
+        Result result = attempt(input, TIMEOUT, words);
         if (result.exitCode() != 0) {
             throw new IllegalStateException(
                     String.join(" ", words)
@@ -98,7 +98,7 @@ public final class Command {
     }
 
     private static String read(InputStream from) throws IOException {
-        byte[] bytes = from.readNBytes(OUTPUT_LIMIT_BYTES);
+        byte[] bytes = from.readNBytes(MAX_OUTPUT_BYTES);
         from.skip(Long.MAX_VALUE);
         return new String(bytes, StandardCharsets.UTF_8);
     }

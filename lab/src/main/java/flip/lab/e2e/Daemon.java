@@ -23,7 +23,7 @@ public final class Daemon {
     /** Also resets the signals: under nohup, a program would inherit that SIGHUP is ignored. */
     static final List<String> NEW_SESSION = List.of("setsid", "env", "--default-signal");
 
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(10);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(10);
 
     private final Process process;
     private final Path log;
@@ -120,7 +120,7 @@ public final class Daemon {
             if (System.nanoTime() > deadline) {
                 return false;
             }
-            LockSupport.parkNanos(LOOK_PERIOD.toNanos());
+            LockSupport.parkNanos(POLL_PERIOD.toNanos());
         }
         return true;
     }

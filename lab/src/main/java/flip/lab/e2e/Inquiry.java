@@ -24,7 +24,7 @@ public final class Inquiry implements AutoCloseable {
     private static final int VISITOR = 253;
     private static final int FIRST_SOURCE = 200;
     private static final int FIRST_TABLE = 100;
-    private static final Duration SHORTEST_GAP = Duration.ofMillis(50);
+    private static final Duration MIN_GAP = Duration.ofMillis(50);
 
     private final Serving serving;
     private final Alarm alarm = new Alarm("the inquiry");
@@ -45,7 +45,7 @@ public final class Inquiry implements AutoCloseable {
         this.servers = servers;
         this.selector = selector;
         Duration few = period.multipliedBy(4);
-        this.serving = new Serving(few.compareTo(SHORTEST_GAP) > 0 ? few : SHORTEST_GAP);
+        this.serving = new Serving(few.compareTo(MIN_GAP) > 0 ? few : MIN_GAP);
     }
 
     /** Begins to ask all servers, each under every one of these IPv4 addresses once a period. */
@@ -118,7 +118,7 @@ public final class Inquiry implements AutoCloseable {
 
     private void ask() {
         try {
-            ByteBuffer buffer = ByteBuffer.allocate(Client.ANSWER_LIMIT_BYTES);
+            ByteBuffer buffer = ByteBuffer.allocate(Client.MAX_ANSWER_BYTES);
             long next = System.nanoTime();
             while (!closing) {
                 long now = System.nanoTime();

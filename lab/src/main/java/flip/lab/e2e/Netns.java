@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 public record Netns(String name) {
     private static final Path FOLDER = Path.of("/run/netns");
     private static final long ENTER_LIMIT_SECONDS = 20;
-    private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     public static final int KILL = 9;
 
@@ -131,7 +131,7 @@ public record Netns(String name) {
     /** Kills every process in here, as the power going off would. */
     void killAll() {
         // A process may start another between the look and the kill: look until there is none.
-        long deadline = System.nanoTime() + KILL_LIMIT.toNanos();
+        long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
         for (List<Integer> left = processes(); !left.isEmpty(); left = processes()) {
             left.forEach(process -> signal(process, KILL));
             if (System.nanoTime() > deadline) {

@@ -77,7 +77,7 @@ public final class Responders implements AutoCloseable {
     }
 
     private void answer() {
-        ByteBuffer buffer = ByteBuffer.allocate(Client.ANSWER_LIMIT_BYTES);
+        ByteBuffer buffer = ByteBuffer.allocate(Client.MAX_ANSWER_BYTES);
         try {
             while (!closing) {
                 selector.select();

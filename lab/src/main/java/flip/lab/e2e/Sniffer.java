@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 public final class Sniffer implements AutoCloseable {
     private static final int ALL_PROTOCOLS = 0x0003;
     private static final int LINK_ADDRESS_BYTES = 20;
-    private static final int FRAME_LIMIT_BYTES = 1 << 16;
+    private static final int MAX_FRAME_BYTES = 1 << 16;
     private static final long RECEIVE_TIMEOUT_MICROS = 50_000;
     private static final int ETHERNET_BYTES = 14;
     private static final int IPV4 = 0x0800;
@@ -117,7 +117,7 @@ public final class Sniffer implements AutoCloseable {
     }
 
     private final int descriptor;
-    private final Memory bytes = new Memory(FRAME_LIMIT_BYTES);
+    private final Memory bytes = new Memory(MAX_FRAME_BYTES);
     private final Memory vector = new Memory(16);
     private final Memory header = new Memory(56);
 

@@ -26,8 +26,8 @@ public final class WebServers {
     /** Failures in a row after which a check fails. */
     public static final int FALL = 2;
 
-    private static final Duration LIMIT = Duration.ofSeconds(18);
-    private static final int PATIENCE_MILLIS = 15;
+    private static final Duration TIMEOUT = Duration.ofSeconds(18);
+    private static final int TIMEOUT_MILLIS = 15;
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private final Path folder = Repository.newScratch("nginx");
@@ -125,7 +125,7 @@ public final class WebServers {
 
     /** Asks until the nginx of a host answers, and returns that moment. */
     public long awaitAnswer(String host) {
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         return lab.hosts()
                 .client()
                 .namespace()
@@ -147,8 +147,8 @@ public final class WebServers {
     private static String ask() {
         try (Socket socket = new Socket()) {
             socket.connect(
-                    new InetSocketAddress(InetAddresses.forString(ADDRESS), 80), PATIENCE_MILLIS);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+                    new InetSocketAddress(InetAddresses.forString(ADDRESS), 80), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream()
                     .write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -19,8 +19,8 @@ final class Attacks {
     /** Longer than a server may lack the configuration in force (R20). */
     private static final int IDLE_SECONDS = 14;
 
-    private static final int LONGEST_OUTAGE_MILLIS = 300;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final int MAX_OUTAGE_MILLIS = 300;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String PACKETS =
             " A third of them are recorded, a third are forged, and a third are forged and as long as possible. The attacker runs on the same machine, at a lower priority.";
 
@@ -54,7 +54,7 @@ final class Attacks {
                 .only(Setup.STOP_SCRIPTS, Setup.STOP_DRIVER)
                 .alone()
                 .taking(Duration.ofSeconds(SECONDS))
-                .wanting(Requirement.worst(Measure.OUTAGE, LONGEST_OUTAGE_MILLIS))
+                .wanting(Requirement.worst(Measure.OUTAGE, MAX_OUTAGE_MILLIS))
                 .wanting(Requirement.sum(Measure.MOVES, 0));
     }
 
@@ -92,7 +92,7 @@ final class Attacks {
                         ClusterFile.PORT,
                         from.get(0),
                         from.get(1));
-        if (attacker.awaitLine(Pattern.compile("connected"), PATIENCE)) {
+        if (attacker.awaitLine(Pattern.compile("connected"), TIMEOUT)) {
             ClusterFile next = testbed.flip().file().copy();
             next.json().addProperty("version", version);
             next.system(
@@ -146,7 +146,7 @@ final class Attacks {
     }
 
     private static void awaitEnd(Daemon attacker) {
-        if (!attacker.awaitEnd(PATIENCE) || attacker.exitCode() != 0) {
+        if (!attacker.awaitEnd(TIMEOUT) || attacker.exitCode() != 0) {
             throw new IllegalStateException("the attack failed: " + attacker.lines());
         }
     }

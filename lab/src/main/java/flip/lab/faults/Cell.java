@@ -80,7 +80,7 @@ record Cell(
 
     /** Builder of a cell. It begins with the values that most cells have. */
     static final class Builder {
-        private static final Duration NOTICED = Duration.ofMillis(30);
+        private static final Duration MIN_OUTAGE = Duration.ofMillis(30);
 
         private final String name;
         private final String about;
@@ -95,7 +95,7 @@ record Cell(
         private SettleLimit settling = SettleLimit.HEAL;
         private Function<Setup, Allowed> allowed = setup -> Allowed.NOTHING;
         private final Map<Setup, List<Requirement>> wanted = new EnumMap<>(Setup.class);
-        private Duration noticed = NOTICED;
+        private Duration noticed = MIN_OUTAGE;
         private Duration extra = Duration.ZERO;
 
         private Builder(String name, String about) {

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 /** flip's agents on three to five servers. */
 final class FlipCluster implements Subject {
     private static final String DRIVER = "ip_driver";
-    private static final Duration END_LIMIT = Duration.ofSeconds(40);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(40);
 
     private final Laboratory lab;
     private final Agents agents;
@@ -84,7 +84,7 @@ final class FlipCluster implements Subject {
     public void stop(String server) {
         Daemon agent = agent(server);
         agent.signal(Daemon.TERM);
-        if (!agent.awaitEnd(END_LIMIT)) {
+        if (!agent.awaitEnd(END_TIMEOUT)) {
             throw new IllegalStateException("the agent of " + server + " does not end");
         }
     }

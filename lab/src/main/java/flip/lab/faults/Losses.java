@@ -9,32 +9,32 @@ import java.util.List;
 /** Cells with random packet loss, and one in which two of five servers crash. */
 final class Losses {
     /** Shortest silence that counts. With 30 % loss each way, shorter ones happen by chance. */
-    private static final Duration NOTICED = Duration.ofMillis(200);
+    private static final Duration MIN_OUTAGE = Duration.ofMillis(200);
 
     /**
      * Shortest silence that counts with 20 addresses and five servers, which are asked every 25 ms.
      */
-    private static final Duration MANY_NOTICED = Duration.ofMillis(60);
+    private static final Duration MIN_OUTAGE_OF_MANY = Duration.ofMillis(60);
 
-    private static final int MOST_PERCENT = 30;
+    private static final int MAX_PERCENT = 30;
 
     private Losses() {}
 
     static List<Cell> all(Scale scale) {
         List<Cell> cells = new ArrayList<>();
         cells.add(twoOfFive(scale));
-        for (int percent = 10; percent <= MOST_PERCENT; percent += 10) {
+        for (int percent = 10; percent <= MAX_PERCENT; percent += 10) {
             Cell.Builder cell =
                     loss(percent + " % loss", percent, scale)
                             .timings(scale.timings())
                             .only(Setup.FREEZE_SCRIPTS, Setup.STOP_DRIVER)
                             .besideKeepalived();
             if (scale.equals(Scale.WHOLE)) {
-                cell.wanting(Requirement.sum(Measure.MOVES, percent == MOST_PERCENT ? 1 : 0));
+                cell.wanting(Requirement.sum(Measure.MOVES, percent == MAX_PERCENT ? 1 : 0));
             }
             cells.add(cell.fault(lossy(percent, scale)));
         }
-        for (int percent = 10; percent <= MOST_PERCENT; percent += 10) {
+        for (int percent = 10; percent <= MAX_PERCENT; percent += 10) {
             cells.add(
                     loss(percent + " % loss, shortest timings", percent, scale)
                             .timings(Timings.SHORTEST)
@@ -55,10 +55,10 @@ final class Losses {
                                 + " %, for "
                                 + scale.lossLength().toSeconds()
                                 + " s in each run. Silences of the client count from "
-                                + NOTICED.toMillis()
+                                + MIN_OUTAGE.toMillis()
                                 + " ms on.")
                 .allowing(setup -> setup.isStop() ? Allowed.NOTHING : Allowed.WHILE_CUT_OFF)
-                .noticing(NOTICED)
+                .noticing(MIN_OUTAGE)
                 .taking(scale.lossLength());
     }
 
@@ -75,7 +75,7 @@ final class Losses {
                         "Two of five servers crash at once. The five have 20 addresses. The two"
                                 + " boot again when others have taken over. Silences of the"
                                 + " client count from "
-                                + MANY_NOTICED.toMillis()
+                                + MIN_OUTAGE_OF_MANY.toMillis()
                                 + " ms on.")
                 .size(5, 20)
                 .timings(scale.timings())
@@ -83,7 +83,7 @@ final class Losses {
                 .runs(20)
                 .only(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER, Setup.STOP_SCRIPTS)
                 .settling(SettleLimit.RESTART)
-                .noticing(MANY_NOTICED)
+                .noticing(MIN_OUTAGE_OF_MANY)
                 .wanting(Setup.FREEZE_DRIVER, replacedInTime(scale))
                 .wanting(Setup.STOP_DRIVER, replacedInTime(scale))
                 .fault(

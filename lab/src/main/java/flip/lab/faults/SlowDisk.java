@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Disk of the owner's agent: a file system of its own, which can be made to hang. */
 record SlowDisk() implements Preparation {
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LENGTH = Duration.ofSeconds(5);
 
     @Override
@@ -19,7 +19,7 @@ record SlowDisk() implements Preparation {
             return Optional.of("there are no loop devices here");
         }
         String tools = "command -v mkfs.ext4 && command -v fsfreeze";
-        return Command.attempt("", LIMIT, "sh", "-c", tools).exitCode() == 0
+        return Command.attempt("", TIMEOUT, "sh", "-c", tools).exitCode() == 0
                 ? Optional.empty()
                 : Optional.of("mkfs.ext4 or fsfreeze is missing (Debian: e2fsprogs, util-linux)");
     }

@@ -38,11 +38,11 @@ final class Testbed implements AutoCloseable {
     private static final int QUESTIONS_LIMIT = 4000;
 
     /** Limit for things that must happen at all. How soon they happen is measured. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private static final Duration BUSY_AT_MOST = Duration.ofMinutes(2);
+    private static final Duration MAX_LOAD = Duration.ofMinutes(2);
     private static final Duration CALM = Duration.ofMillis(300);
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(20);
 
     private final Laboratory lab;
     private final Inquiry inquiry;
@@ -225,7 +225,7 @@ final class Testbed implements AutoCloseable {
 
     /** Starts processes of normal priority that keep the processors busy. */
     void makeBusy(int loops) {
-        load.add(BusyLoops.start(loops, BUSY_AT_MOST));
+        load.add(BusyLoops.start(loops, MAX_LOAD));
     }
 
     void endLoad() {
@@ -293,7 +293,7 @@ final class Testbed implements AutoCloseable {
         long from = System.nanoTime();
         home.forEach(
                 (address, server) -> {
-                    if (lab.answers().awaitFrom(address, server, from, PATIENCE).isEmpty()) {
+                    if (lab.answers().awaitFrom(address, server, from, TIMEOUT).isEmpty()) {
                         throw new IllegalStateException(server + " does not answer as " + address);
                     }
                 });
@@ -308,7 +308,7 @@ final class Testbed implements AutoCloseable {
 
     private void settle(Predicate<Timeline> shape) {
         Duration calm = subject.period().multipliedBy(2).plus(CALM);
-        long deadline = System.nanoTime() + PATIENCE.multipliedBy(2).toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.multipliedBy(2).toNanos();
         do {
             await("each address is at home", () -> shape.test(lab.timeline()));
             if (System.nanoTime() > deadline) {
@@ -319,13 +319,13 @@ final class Testbed implements AutoCloseable {
 
     /** Waits for a condition that is not measured, with a look now and then. */
     private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new IllegalStateException(
-                        "not within " + PATIENCE.toSeconds() + " s: " + what);
+                        "not within " + TIMEOUT.toSeconds() + " s: " + what);
             }
-            LockSupport.parkNanos(LOOK_PERIOD.toNanos());
+            LockSupport.parkNanos(POLL_PERIOD.toNanos());
         }
     }
 

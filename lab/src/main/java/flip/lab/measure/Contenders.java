@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /** Steps that all contenders share. */
 public final class Contenders {
-    private static final Duration END_LIMIT = Duration.ofSeconds(20);
-    private static final int TOLD_LINES = 30;
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(20);
+    private static final int REPORTED_LINES = 30;
 
     private Contenders() {}
 
@@ -40,7 +40,7 @@ public final class Contenders {
                 (host, daemon) -> {
                     List<String> lines = daemon.lines();
                     text.append("--- ").append(host).append('\n');
-                    lines.subList(Math.max(0, lines.size() - TOLD_LINES), lines.size())
+                    lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size())
                             .forEach(line -> text.append(line).append('\n'));
                 });
         return text.toString();
@@ -52,7 +52,7 @@ public final class Contenders {
                 .filter(Daemon::isRunning)
                 .forEach(each -> each.signal(Daemon.TERM));
         for (Daemon daemon : running.values()) {
-            if (!daemon.awaitEnd(END_LIMIT)) {
+            if (!daemon.awaitEnd(END_TIMEOUT)) {
                 daemon.kill();
             }
         }

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParameterException;
  * violation.
  */
 public final class Sim {
-    private static final int LONGEST = 600;
+    private static final int MAX_LENGTH = 600;
 
     private final PrintStream out;
     private final Wishes wishes;
@@ -136,7 +136,7 @@ public final class Sim {
 
     private static String abridged(Violation violation) {
         String text = String.valueOf(violation.getMessage());
-        return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + " ...";
+        return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + " ...";
     }
 
     private void line(Report report) {

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * writes its trace in words. Now and then it reports its progress.
  */
 final class Soak {
-    private static final Duration TOLD_PERIOD = Duration.ofMinutes(1);
+    private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
 
     private final PrintStream out;
     private final Wishes wishes;
@@ -56,7 +56,7 @@ final class Soak {
             violated.accept(report);
             minimise(report);
         }
-        if (System.nanoTime() - toldAt >= TOLD_PERIOD.toNanos()) {
+        if (System.nanoTime() - toldAt >= REPORT_PERIOD.toNanos()) {
             tell();
         }
     }

@@ -381,7 +381,7 @@ final class Chaos {
         era++;
         simulation.trace().tell(simulation.nowNanos(), "!", () -> "calm");
         cluster.network().mendAll();
-        cluster.network().weather(Weather.FAIR);
+        cluster.network().weather(Weather.HEALTHY);
         Habits habits = Habits.good(cluster.guard().toNanos());
         for (SimHost host : cluster.hosts()) {
             host.scripts().habits(habits);

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 final class Clock {
     /** Most by which the rate of a clock differs from virtual time. */
-    private static final double MOST_DRIFT = 0.004;
+    private static final double MAX_DRIFT = 0.004;
 
     private static final long FARTHEST_NANOS = 1_000_000_000_000_000L;
 
@@ -42,7 +42,7 @@ final class Clock {
 
     /** Random rate of a clock. */
     static double anyRate(RandomGenerator random) {
-        return 1 + MOST_DRIFT * (2 * random.nextDouble() - 1);
+        return 1 + MAX_DRIFT * (2 * random.nextDouble() - 1);
     }
 
     /** Changes the rate of the clock. */

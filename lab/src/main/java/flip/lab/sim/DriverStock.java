@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 
 /** Everything that one process of a driver holds, or may hold. */
 final class DriverStock {
-    private static final int TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final ServerId server;
     private final Holds holds;
@@ -147,7 +147,7 @@ final class DriverStock {
 
     /** Releases a thing, in a few tries. Returns whether that succeeded. */
     boolean givesBack(DatumName datum) {
-        for (int tries = 0; tries < TRIES; tries++) {
+        for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
             if (random.nextDouble() >= failures) {
                 holds.end(server, datum);
                 things.remove(datum);

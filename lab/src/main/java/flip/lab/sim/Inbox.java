@@ -7,12 +7,12 @@ import java.util.List;
 /** Events that wait for a process in a pause. */
 final class Inbox {
     /** Most events that may wait. Further messages are dropped. */
-    private static final int MOST = 512;
+    private static final int MAX_EVENTS = 512;
 
     private List<Event> events = new ArrayList<>();
 
     void add(Event event) {
-        if (events.size() < MOST || !(event instanceof Event.Received)) {
+        if (events.size() < MAX_EVENTS || !(event instanceof Event.Received)) {
             events.add(event);
         }
     }

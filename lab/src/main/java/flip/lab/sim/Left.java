@@ -28,7 +28,7 @@ final class Left {
     private record Link(ServerId one, ServerId other) {}
 
     /** Limit for the number of pairs that are tried. */
-    private static final int MOST_PAIRS = 4;
+    private static final int MAX_PAIRS = 4;
 
     private final Cluster cluster;
     private final TreeMap<ServerId, Way> ways = new TreeMap<>();
@@ -65,7 +65,7 @@ final class Left {
                 core.add(host);
             }
         }
-        int pairs = formed ? links.nextInt(MOST_PAIRS) : 0;
+        int pairs = formed ? links.nextInt(MAX_PAIRS) : 0;
         for (int tried = 0; tried < pairs; tried++) {
             left.breakLink(core, chaos, links);
         }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Changes that an operator makes to a configuration. */
 final class Mutation {
-    private static final int MOST_LOTS = 6;
+    private static final int MAX_LOTS = 6;
 
     private Mutation() {}
 
@@ -136,7 +136,7 @@ final class Mutation {
 
     private static SystemSpec data(SystemSpec it, Layout layout, RandomGenerator random) {
         List<DataGroup> groups = new ArrayList<>(it.groups());
-        if (groups.size() > 1 && (groups.size() >= MOST_LOTS || random.nextBoolean())) {
+        if (groups.size() > 1 && (groups.size() >= MAX_LOTS || random.nextBoolean())) {
             groups.remove(random.nextInt(groups.size()));
         } else {
             groups.add(Swarm.group(it.name() + "v" + (layout.version() + 1)));

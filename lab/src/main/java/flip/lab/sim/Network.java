@@ -37,7 +37,7 @@ final class Network {
     private final TreeMap<ServerId, Integer> indices = new TreeMap<>();
     private final int[][] cuts;
     private final long[][] extraNanos;
-    private Weather weather = Weather.FAIR;
+    private Weather weather = Weather.HEALTHY;
     private Judge judge = (from, to, message) -> Fate.DELIVER;
     private long sent;
     private long bytes;

@@ -7,10 +7,10 @@ import flip.systems.Event;
 /** Limits how often a node does a step, and so finds endless loops of messages. */
 final class Pace {
     /** Most steps at one moment. */
-    private static final int MOST_AT_ONCE = 5_000;
+    private static final int MAX_STEPS_PER_MOMENT = 5_000;
 
     /** Most steps within a second. No node has that much to do. */
-    private static final int MOST_IN_WINDOW = 20_000;
+    private static final int MAX_IN_WINDOW = 20_000;
 
     private static final long WINDOW_NANOS = 1_000_000_000;
 
@@ -27,7 +27,7 @@ final class Pace {
         inWindow = nowNanos / WINDOW_NANOS == window ? inWindow + 1 : 0;
         window = nowNanos / WINDOW_NANOS;
         steps++;
-        if (atOnce > MOST_AT_ONCE || inWindow > MOST_IN_WINDOW) {
+        if (atOnce > MAX_STEPS_PER_MOMENT || inWindow > MAX_IN_WINDOW) {
             throw new Violation("core", server + " never rests: " + event);
         }
     }

@@ -9,7 +9,7 @@ import java.util.Deque;
  */
 final class Processor {
     /** Most events that wait. The kernel drops further messages. */
-    private static final int MOST_WAITING = 512;
+    private static final int MAX_WAITING = 512;
 
     private final Simulation simulation;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
@@ -62,6 +62,6 @@ final class Processor {
 
     /** Returns whether a further message would get lost. */
     boolean isFull() {
-        return waiting.size() >= MOST_WAITING;
+        return waiting.size() >= MAX_WAITING;
     }
 }

@@ -15,9 +15,9 @@ import java.util.random.RandomGenerator;
  */
 final class SharedSegment {
     /** Shortest time between two reports of one rival for one thing. */
-    private static final long TOLD_NANOS = 1_000_000_000;
+    private static final long REPORT_PERIOD_NANOS = 1_000_000_000;
 
-    private static final long USUAL_NANOS = 20_000_000;
+    private static final long DEFAULT_NANOS = 20_000_000;
     private static final long LATEST_NANOS = 3_000_000_000L;
 
     private final Simulation simulation;
@@ -59,7 +59,8 @@ final class SharedSegment {
     void announce(ServerId where, DatumName datum) {
         for (ServerId listener : cluster.servers()) {
             if (!listener.equals(where) && random.nextInt(10) != 0) {
-                long delay = random.nextLong(random.nextInt(20) == 0 ? LATEST_NANOS : USUAL_NANOS);
+                long delay =
+                        random.nextLong(random.nextInt(20) == 0 ? LATEST_NANOS : DEFAULT_NANOS);
                 simulation.after(
                         delay,
                         () -> {
@@ -79,7 +80,7 @@ final class SharedSegment {
     private void hears(ServerId listener, String rival, DatumName datum) {
         Heard heard = new Heard(listener, rival, datum);
         Long last = toldAt.get(heard);
-        if (last != null && simulation.nowNanos() - last < TOLD_NANOS) {
+        if (last != null && simulation.nowNanos() - last < REPORT_PERIOD_NANOS) {
             return;
         }
         toldAt.put(heard, simulation.nowNanos());

@@ -72,7 +72,7 @@ public final class Storm {
         begin(disturbance);
         cluster.run(SPAN);
         cost(costNanos);
-        cluster.network().weather(Weather.FAIR);
+        cluster.network().weather(Weather.HEALTHY);
         cluster.hosts().forEach(SimHost::resume);
         cluster.run(SPAN);
         long before = cluster.network().sent();
@@ -89,7 +89,7 @@ public final class Storm {
                             .filter(host -> random.nextInt(3) == 0)
                             .forEach(host -> host.pause(true));
             case LOSSY -> {
-                Weather fair = Weather.FAIR;
+                Weather fair = Weather.HEALTHY;
                 cluster.network()
                         .weather(new Weather(fair.delayNanos(), fair.jitterNanos(), 0.5, 0, 0, 0));
             }

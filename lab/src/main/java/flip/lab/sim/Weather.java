@@ -18,5 +18,5 @@ record Weather(
         double lateness,
         long lateNanos) {
     /** Quiet local network. */
-    static final Weather FAIR = new Weather(100_000, 50_000, 0, 0, 0, 0);
+    static final Weather HEALTHY = new Weather(100_000, 50_000, 0, 0, 0, 0);
 }

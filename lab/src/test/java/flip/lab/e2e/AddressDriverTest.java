@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NeedsNamespaces
 class AddressDriverTest {
     /** Time after which the agent ends a driver that waits and says nothing. */
-    private static final Duration HELLO_LIMIT = Duration.ofSeconds(5);
+    private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration SHORT = Duration.ofMillis(1500);
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -180,7 +180,7 @@ class AddressDriverTest {
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
         driver.signal(Daemon.STOP);
-        await().atMost(SpokenDriver.PATIENCE).until(() -> System.nanoTime() > end);
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> System.nanoTime() > end);
         assertThat(scene.addresses()).containsExactly("192.168.0.1/32");
         driver.signal(Daemon.CONTINUE);
 
@@ -349,7 +349,7 @@ class AddressDriverTest {
         SpokenDriver second = scene.start(Map.of());
 
         for (int times = 0; times < 3; times++) {
-            assertThat(second.nextWithin(HELLO_LIMIT)).hasValue("waiting " + first.pid());
+            assertThat(second.nextWithin(HELLO_TIMEOUT)).hasValue("waiting " + first.pid());
         }
     }
 
@@ -367,7 +367,7 @@ class AddressDriverTest {
 
     private static List<ProcessHandle> awaitChildren(int pid) {
         ProcessHandle parent = ProcessHandle.of(pid).orElseThrow();
-        await().atMost(SpokenDriver.PATIENCE)
+        await().atMost(SpokenDriver.TIMEOUT)
                 .until(() -> parent.children().anyMatch(AddressDriverTest::sleeps));
         return parent.descendants().toList();
     }

@@ -38,7 +38,7 @@ class AddressOptionsTest {
         assertThat(host.ip("address")).contains("192.168.0.1/24 scope link noprefixroute eth0:web");
         assertThat(host.ip("rule")).contains("1000:\tfrom 192.168.0.1 lookup 7");
         host.ip("rule", "delete", "priority", "50");
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .until(
                         () ->
                                 host.ip("rule")
@@ -70,13 +70,13 @@ class AddressOptionsTest {
                                                 new Socket(
                                                         InetAddresses.forString(Scene.FIRST),
                                                         service.getLocalPort()))) {
-            client.setSoTimeout(Math.toIntExact(Scene.PATIENCE.toMillis()));
+            client.setSoTimeout(Math.toIntExact(Scene.TIMEOUT.toMillis()));
             assertThat(
                             scene.agents()
                                     .agent("flip")
                                     .awaitLine(
                                             Pattern.compile("10.90.0.254," + client.getLocalPort()),
-                                            Scene.PATIENCE))
+                                            Scene.TIMEOUT))
                     .isTrue();
 
             scene.crash("flip1");

@@ -23,7 +23,7 @@ class AnnounceTest {
     private static final String ON_V0 = "{\"interface\":\"v0\"}";
     private static final List<String> EACH = List.of("10.0.0.9", "2001:db8::9");
 
-    private static final String USUAL_PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
+    private static final String DEFAULT_PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
 
     private final TwoHosts hosts;
     private final Tools tools;
@@ -130,7 +130,7 @@ class AnnounceTest {
 
     @Test
     void theAnnouncerWaitsForAnAddressThatIsSlowToCome() throws IOException {
-        tools.real("perl").fake("ip", USUAL_PATH, "sleep 0.5", "exec ip \"$@\"");
+        tools.real("perl").fake("ip", DEFAULT_PATH, "sleep 0.5", "exec ip \"$@\"");
         hosts.neighbourKnowsElsewhere("10.0.0.9");
 
         assertThat(withTools("10.0.0.9").output()).isEmpty();
@@ -141,7 +141,7 @@ class AnnounceTest {
     @Test
     void theAnnouncerEndsWithAScriptThatFails() throws IOException {
         tools.real("perl")
-                .fake("ip", USUAL_PATH, "case $* in *show*) exec ip \"$@\" ;; esac", "exit 1");
+                .fake("ip", DEFAULT_PATH, "case $* in *show*) exec ip \"$@\" ;; esac", "exit 1");
         hosts.neighbourKnowsElsewhere("10.0.0.9");
 
         assertThat(withTools("10.0.0.9").exitCode()).isEqualTo(1);

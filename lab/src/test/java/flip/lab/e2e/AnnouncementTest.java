@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @NeedsNamespaces
 class AnnouncementTest {
     private static final String ADDRESS = "192.168.0.1";
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
     private static final String CONFIG = "{\"interface\": \"eth0\"}";
 
     private Laboratory lab;
@@ -31,7 +31,7 @@ class AnnouncementTest {
     @Test
     void aClientIsToldAtOnceWhereAnAddressHasMoved() {
         run("one", "ip_up.sh", CONFIG);
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, SOON)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, RETRY_DELAY)).isPresent();
 
         run("one", "ip_down.sh", CONFIG);
         run("two", "ip_up.sh", CONFIG);
@@ -51,6 +51,6 @@ class AnnouncementTest {
         String path = Repository.root().resolve("scripts").resolve(script).toString();
         List<String> words =
                 new ArrayList<>(lab.host(host).namespace().inside(List.of(path, ADDRESS, config)));
-        return Command.attempt("", SOON, words.toArray(String[]::new));
+        return Command.attempt("", RETRY_DELAY, words.toArray(String[]::new));
     }
 }

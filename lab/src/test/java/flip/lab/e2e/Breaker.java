@@ -25,7 +25,7 @@ final class Breaker {
             machine.loadAgent(jar(folder).toString());
         } catch (AgentLoadException | IOException e) {
             // It may halt before it has answered: whether it does is for the test to see.
-            if (!agent.awaitEnd(Scene.PATIENCE)) {
+            if (!agent.awaitEnd(Scene.TIMEOUT)) {
                 throw new IllegalStateException("nothing breaks in process " + agent.pid(), e);
             }
         } catch (AttachNotSupportedException | AgentInitializationException e) {

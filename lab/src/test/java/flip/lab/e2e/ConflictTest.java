@@ -2,8 +2,8 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -96,7 +96,7 @@ class ConflictTest {
     /** Until the watch on flip1's host has opened the ears that it needs for that address. */
     private void awaitWatch(String address) {
         String kind = address.contains(":") ? "86dd" : "0806";
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 scene.host("flip1")
@@ -126,7 +126,7 @@ class ConflictTest {
         assertThat(
                         scene.agents()
                                 .agent("flip1")
-                                .awaitLine(Pattern.compile(Pattern.quote(line)), PATIENCE))
+                                .awaitLine(Pattern.compile(Pattern.quote(line)), TIMEOUT))
                 .as("flip1 says: %s", line)
                 .isTrue();
     }
@@ -146,7 +146,7 @@ class ConflictTest {
                                 .timeline()
                                 .await(
                                         timeline -> timeline.holders(address).equals(Set.of(hosts)),
-                                        PATIENCE))
+                                        TIMEOUT))
                 .as("%s is on %s", address, List.of(hosts))
                 .isTrue();
     }
@@ -156,7 +156,7 @@ class ConflictTest {
     }
 
     private void awaitAnnouncement(Sniffer sniffer, String address, String host) {
-        assertThat(sniffer.awaitAnnouncement(address(address), hardware(host), PATIENCE))
+        assertThat(sniffer.awaitAnnouncement(address(address), hardware(host), TIMEOUT))
                 .as("%s announces %s", host, address)
                 .isPresent();
     }
@@ -261,7 +261,7 @@ class ConflictTest {
         oneAddress(FIRST, "yield");
 
         // Whoever took it announces it for three seconds, the watch after that.
-        await().atMost(PATIENCE).until(() -> processes("announce.pl").isEmpty());
+        await().atMost(TIMEOUT).until(() -> processes("announce.pl").isEmpty());
         try (Sniffer sniffer = sniffer()) {
             awaitAnnouncement(sniffer, FIRST, "flip1");
         }

@@ -2,8 +2,8 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +38,7 @@ class CopiedDiskTest {
         scene.agents().start("copy", "flip1", listening);
 
         Pattern named = Pattern.compile(Pattern.quote(copy + " speaks as server flip1, whose"));
-        assertThat(scene.agents().agent("flip").awaitLine(named, PATIENCE)).isTrue();
+        assertThat(scene.agents().agent("flip").awaitLine(named, TIMEOUT)).isTrue();
         scene.assertNothingMoves();
 
         scene.crash("flip1");
@@ -60,9 +60,9 @@ class CopiedDiskTest {
         alone.server(scene.host("old"), true);
         alone.addresses(former);
         Daemon old = scene.agents().start("old", "old", alone);
-        await().atMost(PATIENCE).until(() -> !scene.lab().timeline().holders(former).isEmpty());
+        await().atMost(TIMEOUT).until(() -> !scene.lab().timeline().holders(former).isEmpty());
         old.signal(Daemon.TERM);
-        assertThat(old.awaitEnd(PATIENCE)).isTrue();
+        assertThat(old.awaitEnd(TIMEOUT)).isTrue();
         file.server(scene.host("old"), false).addProperty("voter", false);
         List.of("flip", "flip1", "flip2").forEach(scene.agents()::start);
         scene.awaitTable(ALL_UP);
@@ -94,7 +94,7 @@ class CopiedDiskTest {
         scene.agents().start("flip1", "flip", anywhere);
 
         Pattern named = Pattern.compile(" speaks as server flip, whose");
-        assertThat(scene.agents().agent("flip2").awaitLine(named, PATIENCE)).isTrue();
+        assertThat(scene.agents().agent("flip2").awaitLine(named, TIMEOUT)).isTrue();
         scene.assertNothingMoves();
     }
 }

@@ -3,7 +3,7 @@ package flip.lab.e2e;
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -104,7 +104,7 @@ class DiskTroubleTest {
         long stopped = System.nanoTime();
         agent.signal(Daemon.TERM);
 
-        assertThat(agent.awaitEnd(PATIENCE)).isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
         scene.awaitTable(FLIP_HAS_BOTH);
         scene.assertNeverOnTwoSince(stopped);
     }
@@ -120,14 +120,14 @@ class DiskTroubleTest {
 
     private void assertDamageIsToldOnce(long gone) {
         Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitLine(Says.DAMAGED, PATIENCE)).isTrue();
+        assertThat(agent.awaitLine(Says.DAMAGED, TIMEOUT)).isTrue();
         scene.awaitTable(ALL_UP);
         assertThat(agent.lines(Says.DAMAGED)).hasSize(1);
         scene.assertNeverOnTwoSince(gone);
     }
 
     private static void assertEndsSaying(Daemon agent, Pattern what, Path where) {
-        assertThat(agent.awaitEnd(PATIENCE)).as("the agent ends").isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).as("its exit code").isNotZero();
         List<String> lines = agent.lines(what);
         assertThat(lines).as("lines that say what: %s", agent.lines()).hasSize(1);

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,7 +26,7 @@ class DoctorTest {
     void aHostOnWhichAllWorksFailsInNothing() {
         scene.allUp(Timings.TOLERANT);
 
-        await().atMost(PATIENCE).untilAsserted(this::assertReady);
+        await().atMost(TIMEOUT).untilAsserted(this::assertReady);
     }
 
     private void assertReady() {
@@ -167,7 +167,7 @@ class DoctorTest {
     /** Output of the doctor on that host, after a shell has prepared something for it alone. */
     private List<String> doctor(String host, String shell, int exitCode) {
         Daemon doctor = scene.agents().look(host, shell, "doctor");
-        assertThat(doctor.awaitEnd(PATIENCE)).as("it ends").isTrue();
+        assertThat(doctor.awaitEnd(TIMEOUT)).as("it ends").isTrue();
         assertThat(doctor.exitCode()).as("%s", doctor.lines()).isEqualTo(exitCode);
         return doctor.lines();
     }

@@ -3,8 +3,8 @@ package flip.lab.e2e;
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,7 +40,7 @@ class DocumentedExampleTest {
     /** L + g of the documented file, twice. */
     private static final Duration LONG_ENOUGH_TO_MOVE = Duration.ofSeconds(4);
 
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(100);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(100);
 
     @RegisterExtension private final Scene scene = new Scene();
 
@@ -64,7 +64,7 @@ class DocumentedExampleTest {
                         List.of("sh", "-c", OWN_FOLDERS),
                         Map.of(),
                         scene.agents().folder().resolve("machine.log"));
-        assertThat(machine.awaitLine(Pattern.compile("ready"), PATIENCE)).isTrue();
+        assertThat(machine.awaitLine(Pattern.compile("ready"), TIMEOUT)).isTrue();
 
         SERVERS.forEach(server -> start(machine, server, file));
         awaitDocumented(machine, ALL_UP);
@@ -80,8 +80,8 @@ class DocumentedExampleTest {
         nft("add rule inet lab cut meta l4proto { tcp, udp } th dport 2200-2202 drop");
         awaitLease(machine, false);
         await().during(LONG_ENOUGH_TO_MOVE)
-                .atMost(PATIENCE)
-                .pollInterval(LOOK_PERIOD)
+                .atMost(TIMEOUT)
+                .pollInterval(POLL_PERIOD)
                 .until(() -> held(machine).equals(new TreeMap<>(ALL_UP)));
         awaitDocumented(machine, ALL_UP);
 
@@ -110,8 +110,8 @@ class DocumentedExampleTest {
     }
 
     private static void awaitAll(Daemon machine, Predicate<AgentStatus> wanted) {
-        await().atMost(PATIENCE)
-                .pollInterval(LOOK_PERIOD)
+        await().atMost(TIMEOUT)
+                .pollInterval(POLL_PERIOD)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> statuses(machine).stream().allMatch(wanted));
     }
@@ -121,8 +121,8 @@ class DocumentedExampleTest {
     }
 
     private void awaitOnLoopback(String... addresses) {
-        await().atMost(PATIENCE)
-                .pollInterval(LOOK_PERIOD)
+        await().atMost(TIMEOUT)
+                .pollInterval(POLL_PERIOD)
                 .untilAsserted(
                         () ->
                                 assertThat(loopback())
@@ -137,8 +137,8 @@ class DocumentedExampleTest {
     }
 
     private void awaitTable(Daemon machine, Map<String, String> table) {
-        await().atMost(PATIENCE)
-                .pollInterval(LOOK_PERIOD)
+        await().atMost(TIMEOUT)
+                .pollInterval(POLL_PERIOD)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(
                         () -> {

@@ -3,8 +3,8 @@ package flip.lab.e2e;
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -70,7 +70,7 @@ class DrivenClusterTest {
         agent.signal(Daemon.TERM);
         scene.awaitTable(FLIP_HAS_BOTH);
 
-        assertThat(agent.awaitEnd(PATIENCE)).isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
         assertThat(agent.exitCode()).isZero();
         assertThat(ProcessHandle.of(driver)).isEmpty();
         scene.assertNeverOnTwoSince(asked);
@@ -114,14 +114,13 @@ class DrivenClusterTest {
         allUp("stop");
         Daemon agent = scene.agents().agent("flip1");
         long former = driver("flip1");
-        assertThat(agent.awaitLine(Pattern.compile("ip_driver has the last will"), PATIENCE))
+        assertThat(agent.awaitLine(Pattern.compile("ip_driver has the last will"), TIMEOUT))
                 .isTrue();
 
         long killed = System.nanoTime();
         killDriver("flip1");
-        assertThat(agent.awaitLine(Pattern.compile("had its last will is gone"), PATIENCE))
-                .isTrue();
-        await().atMost(PATIENCE).until(() -> driver("flip1") != former && driver("flip1") != 0);
+        assertThat(agent.awaitLine(Pattern.compile("had its last will is gone"), TIMEOUT)).isTrue();
+        await().atMost(TIMEOUT).until(() -> driver("flip1") != former && driver("flip1") != 0);
         scene.awaitStatus(
                 "flip1", status -> status.here(ClusterFile.SYSTEM, FIRST).equals("alive"));
         scene.awaitTable(ALL_UP);
@@ -140,8 +139,8 @@ class DrivenClusterTest {
 
         long stopped = System.nanoTime();
         assertThat(Netns.signal(Math.toIntExact(former), Daemon.STOP)).isTrue();
-        await().atMost(PATIENCE).until(() -> ProcessHandle.of(former).isEmpty());
-        await().atMost(PATIENCE).until(() -> driver("flip1") != former && driver("flip1") != 0);
+        await().atMost(TIMEOUT).until(() -> ProcessHandle.of(former).isEmpty());
+        await().atMost(TIMEOUT).until(() -> driver("flip1") != former && driver("flip1") != 0);
         scene.awaitStatus(
                 "flip1", status -> status.here(ClusterFile.SYSTEM, FIRST).equals("alive"));
         scene.awaitTable(ALL_UP);
@@ -161,7 +160,7 @@ class DrivenClusterTest {
                                         timeline ->
                                                 timeline.since(removed).stream()
                                                         .anyMatch(Timeline.Change::present),
-                                        PATIENCE))
+                                        TIMEOUT))
                 .isTrue();
         scene.awaitTable(ALL_UP);
         scene.assertNeverOnTwoSince(removed);
@@ -188,7 +187,7 @@ class DrivenClusterTest {
      */
     private long removeByHand(String host, String address) {
         AtomicLong before = new AtomicLong();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
                 .until(
                         () -> {

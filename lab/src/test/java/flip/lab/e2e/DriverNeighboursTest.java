@@ -148,7 +148,7 @@ class DriverNeighboursTest {
                                                 SocketChannel.open(
                                                         new InetSocketAddress(address, PORT))));
             }
-            await().atMost(SpokenDriver.PATIENCE).until(() -> open.get().lines().count() == 150);
+            await().atMost(SpokenDriver.TIMEOUT).until(() -> open.get().lines().count() == 150);
 
             if (byTheNextDriver) {
                 driver.signal(Netns.KILL);
@@ -202,7 +202,7 @@ class DriverNeighboursTest {
         long last = ends;
 
         driver.signal(Daemon.STOP);
-        await().atMost(SpokenDriver.PATIENCE).until(() -> System.nanoTime() > last);
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> System.nanoTime() > last);
         driver.signal(Daemon.CONTINUE);
 
         assertThat(List.of(driver.next(), driver.next(), driver.next()))
@@ -235,7 +235,7 @@ class DriverNeighboursTest {
         host.ip("addr", "del", "fd00:90::1", "dev", Host.INTERFACE);
         host.run("sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/eth0/accept_dad");
         host.ip("addr", "add", "fd00:90::1", "dev", Host.INTERFACE);
-        await().atMost(SpokenDriver.PATIENCE).until(() -> host.ip("addr").contains("dadfailed"));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> host.ip("addr").contains("dadfailed"));
         driver.signal(Daemon.CONTINUE);
 
         assertThat(driver.next()).isEqualTo("lost ip fd00:90::1");

@@ -94,7 +94,7 @@ class DriverRoutesTest {
         host.ip("link", "set", "eth0", "up");
         host.ip("addr", "add", "10.9.0.2/24", "dev", "eth0");
 
-        await().atMost(SpokenDriver.PATIENCE)
+        await().atMost(SpokenDriver.TIMEOUT)
                 .untilAsserted(
                         () -> {
                             assertThat(host.ip("-j", "route", "get", "10.9.0.77"))

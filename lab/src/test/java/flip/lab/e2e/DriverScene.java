@@ -96,17 +96,14 @@ final class DriverScene implements AutoCloseable {
                         lab.timeline()
                                 .await(
                                         timeline -> timeline.holders(address).equals(holders),
-                                        SpokenDriver.PATIENCE))
+                                        SpokenDriver.TIMEOUT))
                 .as("%s is %sheld", address, held ? "" : "not ")
                 .isTrue();
     }
 
     /** Waits until the client is answered. */
     void awaitAnswer() {
-        assertThat(
-                        lab.answers()
-                                .awaitFrom(
-                                        ADDRESS, "one", System.nanoTime(), SpokenDriver.PATIENCE))
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", System.nanoTime(), SpokenDriver.TIMEOUT))
                 .as("an answer")
                 .isPresent();
     }

@@ -155,13 +155,13 @@ class EverydayTest {
 
         Command.Result result =
                 Command.attempt(
-                        "", Scene.PATIENCE, scene.command("flip", "data", "remove", "ip", FIRST));
+                        "", Scene.TIMEOUT, scene.command("flip", "data", "remove", "ip", FIRST));
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.output()).contains("flip1 may still act on the former configuration");
         scene.awaitProblem("flip", "flip1 has not carried out the last agreement");
         scene.awaitProblem("flip1", "flip1 has not heard of the last agreement");
-        Command.Result paused = Command.attempt("", Scene.PATIENCE, scene.command("flip", "pause"));
+        Command.Result paused = Command.attempt("", Scene.TIMEOUT, scene.command("flip", "pause"));
         assertThat(paused.exitCode()).isEqualTo(2);
         assertThat(paused.output()).contains("flip1 may still act on the former configuration");
         deaf.run("nft", "delete table ip deaf");

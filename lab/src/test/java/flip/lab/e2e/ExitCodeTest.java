@@ -4,8 +4,8 @@ import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
 import static flip.lab.e2e.Scene.NOBODY_HAS_ANY;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.View;
@@ -48,7 +48,7 @@ class ExitCodeTest {
         scene.bootAndStart("flip1");
 
         Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitEnd(PATIENCE)).as("the agent ends").isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).isEqualTo(HALTED);
         assertThat(agent.lines(Says.HALTED)).as("lines of %s", agent.lines()).hasSize(1);
         assertThat(agent.lines()).noneMatch(line -> line.startsWith("\tat "));
@@ -81,7 +81,7 @@ class ExitCodeTest {
         scene.bootAndStart("flip2");
 
         Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitLine(Says.CONTRADICTED, PATIENCE)).as("it says so").isTrue();
+        assertThat(agent.awaitLine(Says.CONTRADICTED, TIMEOUT)).as("it says so").isTrue();
         scene.awaitTable(Map.of(FIRST, "flip1", SECOND, "flip1"));
         scene.bootAndStart("flip");
         scene.awaitTable(ALL_UP);
@@ -100,7 +100,7 @@ class ExitCodeTest {
         Breaker.breaks(scene.agents().agent("flip1"), scene.agents().folder());
 
         Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitEnd(PATIENCE)).as("the agent ends").isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).isEqualTo(BROKEN);
         assertThat(agent.lines(Says.INVARIANT_BROKEN)).isNotEmpty();
         assertThat(dumps("flip1")).singleElement().satisfies(ExitCodeTest::assertReplayed);
@@ -120,7 +120,7 @@ class ExitCodeTest {
         Command.Result replay =
                 Command.attempt(
                         "",
-                        PATIENCE,
+                        TIMEOUT,
                         Repository.root().resolve("bin/sim").toString(),
                         "--replay-dump",
                         dump.toString());

@@ -4,8 +4,8 @@ import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
 import static flip.lab.e2e.Scene.NOBODY_HAS_ANY;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -30,7 +30,7 @@ class FailoverTest {
         Command.Result result =
                 Command.attempt(
                         "",
-                        PATIENCE,
+                        TIMEOUT,
                         Repository.launcher().toString(),
                         "status",
                         "--json",
@@ -80,7 +80,7 @@ class FailoverTest {
         scene.awaitTable(NOBODY_HAS_ANY);
         for (String server : file.serverIds()) {
             if (how.equals("restart")) {
-                assertThat(scene.agents().agent(server).awaitEnd(PATIENCE)).isTrue();
+                assertThat(scene.agents().agent(server).awaitEnd(TIMEOUT)).isTrue();
                 scene.agents().start(server);
             } else {
                 scene.bootAndStart(server);
@@ -105,7 +105,7 @@ class FailoverTest {
 
         scene.assertNeverOnTwoSince(asked);
         scene.awaitAnswer(FIRST, "flip");
-        assertThat(agent.awaitEnd(PATIENCE)).isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
 
         scene.agents().start("flip1");
         scene.awaitTable(ALL_UP);
@@ -151,7 +151,7 @@ class FailoverTest {
                                 .timeline()
                                 .await(
                                         timeline -> timeline.holders(FIRST).contains("flip"),
-                                        PATIENCE))
+                                        TIMEOUT))
                 .as("the others take over from an agent that is dead")
                 .isTrue();
         scene.agents().start("flip1");

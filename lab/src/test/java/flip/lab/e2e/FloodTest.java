@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.regex.Pattern;
@@ -38,7 +38,7 @@ class FloodTest {
                 "perl", "-MSocket", "-e", DAMAGED, scene.host("flip1").ip(), "" + ClusterFile.PORT);
 
         Pattern paused = Pattern.compile("not read to the end: too many damaged packets");
-        assertThat(scene.agents().agent("flip1").awaitLine(paused, PATIENCE)).isTrue();
+        assertThat(scene.agents().agent("flip1").awaitLine(paused, TIMEOUT)).isTrue();
         scene.awaitAnswer(FIRST, "flip1");
     }
 
@@ -54,7 +54,7 @@ class FloodTest {
                 "kill(HUP => $ARGV[0]), select undef, undef, undef, 0.0003 for 1 .. 5000",
                 String.valueOf(agent.pid()));
         agent.signal(Daemon.TERM);
-        assertThat(agent.awaitEnd(PATIENCE)).isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
         assertThat(agent.exitCode()).isZero();
 
         assertThat(agent.lines(Pattern.compile("has no change")).size()).isBetween(1, 250);

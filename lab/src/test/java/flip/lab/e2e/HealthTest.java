@@ -201,14 +201,14 @@ class HealthTest {
                 """);
         scene.agents().startAll();
         Path first = folder.resolve("flip1-" + Scene.FIRST);
-        await().atMost(Scene.PATIENCE).until(() -> Files.exists(first));
+        await().atMost(Scene.TIMEOUT).until(() -> Files.exists(first));
 
         scene.agents().agent("flip1").kill();
         int released = scene.agents().release("flip1");
 
         assertThat(released).isZero();
         assertThat(first).doesNotExist();
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .until(() -> Files.exists(folder.resolve("flip-" + Scene.FIRST)));
     }
 
@@ -240,9 +240,7 @@ class HealthTest {
 
         scene.awaitProblem("flip2", "flip1 is unfit for ip: plugin free_space: only");
         scene.awaitTable(Scene.FLIP_HAS_BOTH);
-        assertThat(
-                        fit.awaitLine(
-                                Pattern.compile("free_space: 192.168.0.1 is here"), Scene.PATIENCE))
+        assertThat(fit.awaitLine(Pattern.compile("free_space: 192.168.0.1 is here"), Scene.TIMEOUT))
                 .isTrue();
         assertThat(fit.lines())
                 .anyMatch(it -> it.matches("free_space: 192.168.0.1 goes from .* to .flip."));

@@ -2,7 +2,7 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -76,11 +76,11 @@ class HostNameTest {
         host.ip("address", "del", own + "/24", "dev", Host.INTERFACE);
         host.ip("address", "add", Hosts.NET + "200/24", "dev", Host.INTERFACE);
         scene.agents().start("flip");
-        await().atMost(PATIENCE).until(() -> host.run("ss", "-Hun").lines().count() == 2);
+        await().atMost(TIMEOUT).until(() -> host.run("ss", "-Hun").lines().count() == 2);
 
         host.ip("address", "add", own + "/24", "dev", Host.INTERFACE);
 
-        await().atMost(PATIENCE).until(() -> host.run("ss", "-Hun").contains(own + ":"));
+        await().atMost(TIMEOUT).until(() -> host.run("ss", "-Hun").contains(own + ":"));
     }
 
     @Test
@@ -93,7 +93,7 @@ class HostNameTest {
 
         flip1.namespace().ip("addr", "del", own, "dev", Host.INTERFACE);
         scene.awaitTable(FLIP_HAS_BOTH);
-        assertThat(scene.agents().agent("flip1").awaitLine(GONE, PATIENCE)).isTrue();
+        assertThat(scene.agents().agent("flip1").awaitLine(GONE, TIMEOUT)).isTrue();
         scene.awaitStatus(
                 "flip1",
                 status ->

@@ -56,7 +56,7 @@ class HostileAnswerTest {
 
         scene.agents().startAll();
 
-        assertThat(target.awaitLine(Pattern.compile("answered 12"), Scene.PATIENCE)).isTrue();
+        assertThat(target.awaitLine(Pattern.compile("answered 12"), Scene.TIMEOUT)).isTrue();
         scene.awaitProblem("flip2", "flip1 is unfit for ip");
         assertThat(file.serverIds()).allMatch(id -> scene.agents().agent(id).isRunning());
         assertThat(scene.agents().tell()).doesNotContain("nearly full");

@@ -87,7 +87,7 @@ class ImportTest {
                         "node2");
         scene.awaitTable(home);
         scene.awaitStatus("node1", status -> status.problems().isEmpty());
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .until(() -> knows(known, ALONE, "node1") || knows(listed, ALONE, "node1"));
 
         long crashed = System.nanoTime();
@@ -96,7 +96,7 @@ class ImportTest {
         assertThat(Duration.ofNanos(System.nanoTime() - crashed))
                 .as("stale, less one interval")
                 .isGreaterThan(Duration.ofMillis(4500));
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .until(
                         () ->
                                 knows(listed, PAIR.get(1), "node1")

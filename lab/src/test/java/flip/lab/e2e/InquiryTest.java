@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class InquiryTest {
     private static final String ADDRESS = "192.168.0.1";
     private static final Duration PERIOD = Duration.ofMillis(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private Laboratory lab;
     private Inquiry inquiry;
@@ -38,7 +38,7 @@ class InquiryTest {
         take("a");
         take("b");
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 inquiry.serving()
@@ -61,20 +61,20 @@ class InquiryTest {
         take("a");
         take("b");
 
-        assertThat(lab.answers().awaitFrom(ADDRESS, "a", start, PATIENCE)).isPresent();
-        assertThat(lab.timeline().await(it -> it.holders(ADDRESS).size() == 2, PATIENCE)).isTrue();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "a", start, TIMEOUT)).isPresent();
+        assertThat(lab.timeline().await(it -> it.holders(ADDRESS).size() == 2, TIMEOUT)).isTrue();
         assertThat(inquiry.serving().onSeveral(ADDRESS, start, System.nanoTime())).isZero();
     }
 
     @Test
     void randomLossConcernsEveryoneButTheInquiry() {
         take("a");
-        assertThat(lab.answers().awaitFrom(ADDRESS, "a", System.nanoTime(), PATIENCE)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "a", System.nanoTime(), TIMEOUT)).isPresent();
 
         lab.segment().lose(100);
         long lost = System.nanoTime();
         take("b");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 !inquiry.serving()
@@ -87,7 +87,7 @@ class InquiryTest {
         assertThat(answers).isEmpty();
 
         lab.segment().lose(0);
-        assertThat(lab.answers().await(ADDRESS, System.nanoTime(), answer -> true, PATIENCE))
+        assertThat(lab.answers().await(ADDRESS, System.nanoTime(), answer -> true, TIMEOUT))
                 .isPresent();
     }
 

@@ -72,7 +72,7 @@ class JobTest {
 
     /** Waits for a hundred writes of a new process on that server, and returns its number. */
     private int awaitWriter(String server, int former) throws IOException {
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .until(
                         () ->
                                 Lists.reverse(writes()).stream()
@@ -166,8 +166,7 @@ class JobTest {
         Command.run("flock", out().toString(), "-c", "kill -STOP " + Joiner.on(' ').join(all));
         awaitWriter("flip", 0);
         Netns.signal(job, Daemon.CONTINUE);
-        await().atMost(Scene.PATIENCE)
-                .until(() -> writes().stream().anyMatch(it -> !it.accepted()));
+        await().atMost(Scene.TIMEOUT).until(() -> writes().stream().anyMatch(it -> !it.accepted()));
         all.forEach(it -> Netns.signal(it, Daemon.CONTINUE));
         awaitWriter("flip1", job);
     }
@@ -244,7 +243,7 @@ class JobTest {
                                 .awaitLine(
                                         Pattern.compile(
                                                 "is not started again: the job ended with exit code 0"),
-                                        Scene.PATIENCE))
+                                        Scene.TIMEOUT))
                 .isTrue();
 
         file.with("ip", "{'run': '/nosuch x'}").json().addProperty("version", 2);

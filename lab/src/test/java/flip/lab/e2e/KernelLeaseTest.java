@@ -166,7 +166,7 @@ class KernelLeaseTest {
         long end = standsStillUntilTheLeaseIsOver(driver);
         driver.signal(Daemon.CONTINUE);
 
-        assertThat(scene.lab().answers().awaitFrom(ADDRESS, "one", end, SpokenDriver.PATIENCE))
+        assertThat(scene.lab().answers().awaitFrom(ADDRESS, "one", end, SpokenDriver.TIMEOUT))
                 .as("an answer after the end of the lease")
                 .isPresent();
     }
@@ -201,8 +201,8 @@ class KernelLeaseTest {
         scene.awaitAnswer();
         Files.createFile(folder.resolve("stop"));
         long end = driver.renew("ip", LEASE);
-        await().atMost(SpokenDriver.PATIENCE).until(driver::isStopped);
-        await().atMost(SpokenDriver.PATIENCE)
+        await().atMost(SpokenDriver.TIMEOUT).until(driver::isStopped);
+        await().atMost(SpokenDriver.TIMEOUT)
                 .until(() -> System.nanoTime() > end + DriverScene.TOLERANCE.toNanos());
         return end;
     }
@@ -361,7 +361,7 @@ class KernelLeaseTest {
         assertThat(scene.addresses()).isEmpty();
         Files.delete(hang);
         // On a machine that is busy the one that was killed is not gone at once.
-        await().atMost(SpokenDriver.PATIENCE).until(() -> driver.ask(ALIVE).equals("ok"));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> driver.ask(ALIVE).equals("ok"));
         scene.awaitAnswer();
     }
 }

@@ -43,7 +43,7 @@ class KeyRotationTest {
 
         scene.crash("flip2");
         Command.Result late =
-                Command.attempt("", Scene.PATIENCE, scene.command("flip", "key", "add"));
+                Command.attempt("", Scene.TIMEOUT, scene.command("flip", "key", "add"));
         assertThat(late.output()).contains("flip2 does not answer");
         String third = next(late.output());
         assertThat(scene.refused("flip", "key", "use", third))
@@ -66,7 +66,7 @@ class KeyRotationTest {
 
         scene.ask("flip", "drain", "flip2");
 
-        await().atMost(Scene.PATIENCE).until(() -> Files.exists(keys("flip1")));
+        await().atMost(Scene.TIMEOUT).until(() -> Files.exists(keys("flip1")));
         assertThat(keys("flip1")).hasSameTextualContentAs(keys("flip"));
     }
 

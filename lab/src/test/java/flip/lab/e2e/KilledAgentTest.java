@@ -2,8 +2,8 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.regex.Pattern;
@@ -45,6 +45,6 @@ class KilledAgentTest {
         scene.awaitAllUp();
         scene.awaitAnswer(FIRST, "flip1");
         scene.awaitAnswer(SECOND, "flip");
-        assertThat(scene.agents().agent("flip1").awaitLine(WILL_IS_OUT, PATIENCE)).isTrue();
+        assertThat(scene.agents().agent("flip1").awaitLine(WILL_IS_OUT, TIMEOUT)).isTrue();
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("Other tests would remove the leftover namespace.")
 class LaboratoryTest {
     private static final String ADDRESS = "192.168.0.1";
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final Duration A_WHILE = Duration.ofMillis(200);
 
     /** Time in which packets may still arrive that were on the wire when the cut was made. */
@@ -47,22 +47,22 @@ class LaboratoryTest {
 
         add("one", ADDRESS + "/32");
 
-        assertThat(lab.timeline().await(on("one"), SOON)).isTrue();
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", start, SOON)).isPresent();
+        assertThat(lab.timeline().await(on("one"), RETRY_DELAY)).isTrue();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", start, RETRY_DELAY)).isPresent();
         assertThat(lab.timeline().tell(start)).contains(ADDRESS + " is on one");
     }
 
     @Test
     void anAddressThatMovesAndIsAnnouncedIsAnsweredFromItsNewPlace() {
         add("one", ADDRESS + "/32");
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, SOON)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, RETRY_DELAY)).isPresent();
         long moved = System.nanoTime();
 
         remove("one", ADDRESS + "/32");
         add("two", ADDRESS + "/32");
         lab.hosts().client().namespace().ip("neighbour", "flush", "dev", "eth0");
 
-        assertThat(lab.answers().awaitFrom(ADDRESS, "two", moved, SOON)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "two", moved, RETRY_DELAY)).isPresent();
         assertThat(lab.timeline().onSeveral(ADDRESS, moved, System.nanoTime())).isZero();
         assertThat(lab.timeline().onNone(ADDRESS, moved, System.nanoTime())).isPositive();
     }
@@ -73,11 +73,11 @@ class LaboratoryTest {
         add("one", ADDRESS + "/24");
         remove("one", ADDRESS + "/32");
         add("two", ADDRESS + "/32");
-        assertThat(lab.timeline().await(on("one", "two"), SOON)).isTrue();
+        assertThat(lab.timeline().await(on("one", "two"), RETRY_DELAY)).isTrue();
 
         remove("one", ADDRESS + "/24");
 
-        assertThat(lab.timeline().await(on("two"), SOON)).isTrue();
+        assertThat(lab.timeline().await(on("two"), RETRY_DELAY)).isTrue();
         assertThat(lab.timeline().onSeveral(ADDRESS, 0, Long.MAX_VALUE)).isPositive();
     }
 
@@ -85,7 +85,7 @@ class LaboratoryTest {
     void aCutOneWayLeavesTheOtherWayOpen() {
         Host one = lab.host("one");
         add("one", ADDRESS + "/32");
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, SOON)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, RETRY_DELAY)).isPresent();
 
         lab.segment().onlyHearing(one, List.of(lab.hosts().client()));
         long cut = System.nanoTime();
@@ -101,7 +101,7 @@ class LaboratoryTest {
         assertThat(packetsReceived(one)).isEqualTo(receivedBefore);
 
         lab.segment().heal();
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", cut, SOON)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", cut, RETRY_DELAY)).isPresent();
     }
 
     @Test
@@ -110,18 +110,18 @@ class LaboratoryTest {
         add("one", ADDRESS + "/32");
         Daemon sleeper =
                 Daemon.start(one, List.of("sleep", "60"), Map.of(), folder.resolve("sleep.log"));
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, SOON)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, RETRY_DELAY)).isPresent();
 
         one.crash();
         long gone = System.nanoTime();
 
-        assertThat(sleeper.awaitEnd(SOON)).isTrue();
-        assertThat(lab.timeline().await(on(), SOON)).isTrue();
+        assertThat(sleeper.awaitEnd(RETRY_DELAY)).isTrue();
+        assertThat(lab.timeline().await(on(), RETRY_DELAY)).isTrue();
         assertThat(lab.answers().awaitFrom(ADDRESS, "one", gone + SETTLED, A_WHILE)).isEmpty();
 
         one.boot();
         add("one", ADDRESS + "/32");
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", gone, SOON)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", gone, RETRY_DELAY)).isPresent();
     }
 
     @Test
@@ -135,14 +135,14 @@ class LaboratoryTest {
                                 "trap 'echo ended; exit 3' TERM; echo began; sleep 60 & wait"),
                         Map.of(),
                         folder.resolve("counter.log"));
-        assertThat(counter.awaitLine(Pattern.compile("began"), SOON)).isTrue();
+        assertThat(counter.awaitLine(Pattern.compile("began"), RETRY_DELAY)).isTrue();
 
         counter.signal(Daemon.STOP);
         counter.signal(Daemon.TERM);
 
         assertThat(counter.awaitEnd(A_WHILE)).isFalse();
         counter.signal(Daemon.CONTINUE);
-        assertThat(counter.awaitEnd(SOON)).isTrue();
+        assertThat(counter.awaitEnd(RETRY_DELAY)).isTrue();
         assertThat(counter.exitCode()).isEqualTo(3);
         assertThat(counter.lines()).containsExactly("began", "ended");
     }

@@ -41,7 +41,7 @@ class LastWillTest {
         driver.hangUp();
 
         for (int time = 0; time < TIMES; time++) {
-            Sniffer.Frame frame = nextWill(SpokenDriver.PATIENCE).orElseThrow();
+            Sniffer.Frame frame = nextWill(SpokenDriver.TIMEOUT).orElseThrow();
             assertThat(new String(frame.payload(), StandardCharsets.US_ASCII)).isEqualTo("second");
             assertThat(scene.addresses()).isEmpty();
         }
@@ -107,7 +107,7 @@ class LastWillTest {
 
         driver.hangUp();
 
-        assertThat(nextWill(SpokenDriver.PATIENCE)).isPresent();
+        assertThat(nextWill(SpokenDriver.TIMEOUT)).isPresent();
         assertThat(scene.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();
     }
@@ -143,7 +143,7 @@ class LastWillTest {
         assertThat(driver.next()).isEqualTo("released ip");
         assertThat(driver.next()).isEqualTo("released other");
 
-        assertThat(nextWill(SpokenDriver.PATIENCE).orElseThrow().at())
+        assertThat(nextWill(SpokenDriver.TIMEOUT).orElseThrow().at())
                 .isGreaterThan(later - 1_000_000);
         assertThat(scene.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
@@ -34,7 +34,7 @@ class MissingServersTest {
 
         // The kernel keeps the packets as long as it asks for the address.
         host.run("sh", "-c", "echo 1000 >/proc/sys/net/ipv4/neigh/eth0/mcast_solicit");
-        await().atMost(PATIENCE).until(() -> hasFullSendBuffer(host));
+        await().atMost(TIMEOUT).until(() -> hasFullSendBuffer(host));
 
         scene.assertNothingMoves();
         scene.awaitTable(ALL_UP);

@@ -48,7 +48,7 @@ class NatTest {
         SpokenDriver driver = scene.driver();
         long unused = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(address));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(address));
 
         if (byTheNextDriver) {
             driver.signal(Netns.KILL);

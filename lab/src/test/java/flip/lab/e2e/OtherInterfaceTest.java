@@ -50,14 +50,14 @@ class OtherInterfaceTest {
     @ValueSource(strings = {ADDRESS, SIX})
     void neitherAnotherInterfaceNorTheHostItselfIsServedAfterTheLease(String address) {
         SpokenDriver driver = holding(address);
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, address));
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(host, address));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, address));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(host, address));
 
         killAndOutlive(driver);
 
         assertThat(isAnswered(client, address)).as("the client").isFalse();
         assertThat(isAnswered(host, address)).as("the host").isFalse();
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, "10.8.0.1"));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, "10.8.0.1"));
     }
 
     /** Docker has such rules. They change the destination before the packet comes in again. */
@@ -74,12 +74,12 @@ class OtherInterfaceTest {
                 """
                         .formatted(version, container));
         SpokenDriver driver = holding(address);
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(host, address, own));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(host, address, own));
 
         killAndOutlive(driver);
 
         assertThat(isAnswered(host, address, own)).isFalse();
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(host, own, own));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(host, own, own));
     }
 
     /** A second card on the clients' network would draw them away from the new owner. */
@@ -87,7 +87,7 @@ class OtherInterfaceTest {
     void noOtherInterfaceAnswersArpAfterTheLease() {
         client.ip("route", "replace", ADDRESS, "dev", SIDE);
         SpokenDriver driver = holding(ADDRESS);
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, ADDRESS));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
         assertThat(client.ip("neigh", "show", ADDRESS, "dev", SIDE)).contains("lladdr");
 
         killAndOutlive(driver);
@@ -105,7 +105,7 @@ class OtherInterfaceTest {
 
         killAndOutlive(driver);
 
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, ADDRESS));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
     }
 
     @Test
@@ -114,7 +114,7 @@ class OtherInterfaceTest {
         long unused = driver.renew("other", LONG);
         assertThat(driver.ask("alive other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
         assertThat(driver.ask("down other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
-        await().atMost(SpokenDriver.PATIENCE).until(() -> isAnswered(client, ADDRESS));
+        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
 
         killAndOutlive(driver);
 

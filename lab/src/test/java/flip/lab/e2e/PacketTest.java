@@ -2,8 +2,8 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Packets that no agent sent, or that one sent long ago, are dropped and not answered. */
 @NeedsNamespaces
 class PacketTest {
-    private static final int LARGEST_DATAGRAM_BYTES = 65_507;
+    private static final int MAX_DATAGRAM_BYTES = 65_507;
     private static final int FEW = 10;
 
     @RegisterExtension private final Scene scene = new Scene();
@@ -37,7 +37,7 @@ class PacketTest {
                     send(stranger, random, length);
                 }
             }
-            send(stranger, random, LARGEST_DATAGRAM_BYTES);
+            send(stranger, random, MAX_DATAGRAM_BYTES);
             scene.assertNothingMoves();
 
             String client = scene.lab().hosts().client().ip();
@@ -52,7 +52,7 @@ class PacketTest {
                     .isEmpty();
         }
         Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitLine(Says.REFUSED_PACKET, PATIENCE)).isTrue();
+        assertThat(agent.awaitLine(Says.REFUSED_PACKET, TIMEOUT)).isTrue();
         assertThat(agent.lines(Says.REFUSED_PACKET)).hasSizeLessThan(FEW);
         scene.awaitAnswer(FIRST, "flip1");
         scene.awaitAnswer(SECOND, "flip");
@@ -81,7 +81,7 @@ class PacketTest {
         try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip"))) {
             List<Sniffer.Frame> frames = record(sniffer, 20);
             scene.crash("flip1");
-            long until = System.nanoTime() + PATIENCE.toNanos();
+            long until = System.nanoTime() + TIMEOUT.toNanos();
             while (!scene.lab().timeline().holders(FIRST).contains("flip")
                     && System.nanoTime() < until) {
                 frames.forEach(sniffer::replay);
@@ -101,7 +101,7 @@ class PacketTest {
                                     frame ->
                                             frame.source().equals(scene.host("flip1").ip())
                                                     && frame.targetPort() == ClusterFile.PORT,
-                                    PATIENCE)
+                                    TIMEOUT)
                             .orElseThrow());
         }
         return frames;

@@ -4,8 +4,8 @@ import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
 import static flip.lab.e2e.Scene.NOBODY_HAS_ANY;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -59,7 +59,7 @@ class PartitionTest {
                                         timeline ->
                                                 timeline.holders(FIRST)
                                                         .equals(Set.of("flip", "flip1")),
-                                        PATIENCE))
+                                        TIMEOUT))
                 .as("the others take the address and the owner keeps it")
                 .isTrue();
         scene.assertNothingMoves();
@@ -107,7 +107,7 @@ class PartitionTest {
                                 .timeline()
                                 .await(
                                         timeline -> timeline.holders(FIRST).contains("flip"),
-                                        PATIENCE))
+                                        TIMEOUT))
                 .as("a server that does not answer is replaced")
                 .isTrue();
 

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param took until its end and the end of its output, whoever held that open
  */
 record Ran(int exitCode, String output, Duration took) {
-    private static final long LONGEST_SECONDS = 60;
+    private static final long MAX_SECONDS = 60;
 
     /** Runs a command to its end, with nothing in its environment but what is given. */
     static Ran command(Map<String, String> environment, List<String> command) throws IOException {
@@ -31,7 +31,7 @@ record Ran(int exitCode, String output, Duration took) {
         CompletableFuture<String> output =
                 CompletableFuture.supplyAsync(() -> text(process.getInputStream()));
         try {
-            if (!process.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new AssertionError(command + " hangs");
             }
@@ -39,7 +39,7 @@ record Ran(int exitCode, String output, Duration took) {
             process.destroyForcibly();
             throw new AssertionError("interrupted while waiting for " + command, e);
         }
-        String text = output.orTimeout(LONGEST_SECONDS, TimeUnit.SECONDS).join();
+        String text = output.orTimeout(MAX_SECONDS, TimeUnit.SECONDS).join();
         return new Ran(process.exitValue(), text, Duration.ofNanos(System.nanoTime() - begin));
     }
 

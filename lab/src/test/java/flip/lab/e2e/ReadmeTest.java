@@ -1,6 +1,6 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsNamespaces
 class ReadmeTest {
-    private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(5);
 
     private static final Pattern BLOCK =
@@ -116,7 +116,7 @@ class ReadmeTest {
                                 disk.toString()),
                         Map.of(),
                         folder.resolve(name + ".log"));
-        assertThat(machine.awaitLine(Pattern.compile("booted"), PATIENCE))
+        assertThat(machine.awaitLine(Pattern.compile("booted"), TIMEOUT))
                 .as("%s boots: %s", name, machine.lines())
                 .isTrue();
         Files.writeString(folder.resolve("instead").resolve(ip), machine.pid() + "\n");
@@ -145,7 +145,7 @@ class ReadmeTest {
 
         assertThat(withoutKey(Files.readString(folder.resolve("flip.json"))))
                 .isEqualTo(withoutKey(block("Set it up", 2)));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(
@@ -168,7 +168,7 @@ class ReadmeTest {
                                         address,
                                         System.nanoTime(),
                                         answer -> isExpected.test(answer.host()),
-                                        PATIENCE))
+                                        TIMEOUT))
                 .as("answer under %s", address)
                 .isPresent();
     }
@@ -178,7 +178,7 @@ class ReadmeTest {
         Command.Result result =
                 Command.attempt(
                         "",
-                        COMMAND_LIMIT,
+                        COMMAND_TIMEOUT,
                         "sh",
                         "-ec",
                         "cd \"$0\"; PATH=$0/instead:$PATH; export PATH\n" + commands,

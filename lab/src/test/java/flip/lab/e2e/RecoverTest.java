@@ -37,7 +37,7 @@ class RecoverTest {
         wipe("flip2");
 
         // It is refused until nobody has heard them for ping_timeout + guard.
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .until(() -> scene.agents().recover("flip", "flip1", "flip2") == 0);
 
         scene.awaitTable(FLIP_HAS_BOTH);

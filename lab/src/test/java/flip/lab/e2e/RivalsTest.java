@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Packets that anybody may have made, as the address watch reads them. */
 class RivalsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final int AT_ONCE = 500;
     private static final String NOTHING = "-";
 
@@ -63,7 +63,7 @@ class RivalsTest {
         Command.Result result =
                 Command.attempt(
                         lines,
-                        LIMIT,
+                        TIMEOUT,
                         "perl",
                         "-w",
                         "-I" + TwoHosts.script("lib"),

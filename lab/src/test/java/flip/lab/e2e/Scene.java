@@ -39,7 +39,7 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
     static final Map<String, String> NOBODY_HAS_ANY = Map.of(FIRST, "", SECOND, "");
 
     /** Long enough for three virtual machines to start on a busy machine. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** A time that outlasts every wait of a test. */
     static final Duration NEVER = Duration.ofMinutes(5);
@@ -191,7 +191,7 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
 
     /** Waits until every address is where the table says, and nowhere else. */
     void awaitTable(Map<String, String> table) {
-        lab().timeline().await(timeline -> timeline.table(addresses).equals(table), PATIENCE);
+        lab().timeline().await(timeline -> timeline.table(addresses).equals(table), TIMEOUT);
         assertThat(lab().timeline().table(addresses))
                 .as("who has which address")
                 .isEqualTo(new TreeMap<>(table));
@@ -199,14 +199,14 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
 
     /** Waits until the addresses of the hosts fulfil a condition. */
     void awaitTimeline(Predicate<Timeline> wanted) {
-        assertThat(lab().timeline().await(wanted, PATIENCE))
+        assertThat(lab().timeline().await(wanted, TIMEOUT))
                 .as(() -> "who has which address: " + lab().timeline().table(addresses))
                 .isTrue();
     }
 
     /** Waits until a host answers the client. */
     void awaitAnswer(String address, String host) {
-        assertThat(lab().answers().awaitFrom(address, host, System.nanoTime(), PATIENCE))
+        assertThat(lab().answers().awaitFrom(address, host, System.nanoTime(), TIMEOUT))
                 .as("an answer of %s from %s", host, address)
                 .isPresent();
     }
@@ -270,7 +270,7 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
 
     /** Runs a command that must be refused, and returns what it prints. */
     String refused(String host, String... words) {
-        Command.Result result = Command.attempt("", PATIENCE, command(host, words));
+        Command.Result result = Command.attempt("", TIMEOUT, command(host, words));
         assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
         return result.output();
     }
@@ -290,7 +290,7 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
 
     /** Waits until the agent on a host says something of itself. */
     void awaitStatus(String host, Predicate<AgentStatus> wanted) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
                 .ignoreExceptionsInstanceOf(IOException.class)
@@ -300,7 +300,7 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
     /** Waits until the agent on one of these hosts has logged such a line. */
     void awaitLogLine(Pattern line, String... hosts) {
         await("a line like " + line)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         () ->
                                 Stream.of(hosts)

@@ -21,7 +21,7 @@ class ScriptTroubleTest {
     private static final String SYSTEM = "job";
     private static final String DATUM = "job1";
     private static final int SCRIPT_TIMEOUT_MILLIS = 1000;
-    private static final long LARGEST_LOG_BYTES = 4 << 20;
+    private static final long MAX_LOG_BYTES = 4 << 20;
 
     @RegisterExtension private final Scene scene = new Scene();
 
@@ -64,7 +64,7 @@ class ScriptTroubleTest {
         for (String name : List.of("flip", "flip1")) {
             assertThat(Files.size(scene.agents().folder().resolve(name + ".log")))
                     .as("length of the log of %s", name)
-                    .isLessThan(LARGEST_LOG_BYTES);
+                    .isLessThan(MAX_LOG_BYTES);
         }
     }
 

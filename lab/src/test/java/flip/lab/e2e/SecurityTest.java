@@ -1,6 +1,6 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -66,7 +66,7 @@ class SecurityTest {
 
         Command.attempt(
                 "",
-                Scene.PATIENCE,
+                Scene.TIMEOUT,
                 "timeout",
                 "6",
                 Repository.launcher().toString(),
@@ -110,7 +110,7 @@ class SecurityTest {
     /** Any voter may be the first that should accept a view. The others then go on waiting. */
     private Daemon firstToSay(ClusterFile file, String line) {
         Pattern pattern = Pattern.compile(line);
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 file.serverIds().stream()
@@ -193,7 +193,7 @@ class SecurityTest {
                         "flip",
                         "echo %d %d >/proc/sys/net/ipv4/ip_local_port_range".formatted(port, port));
 
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(scene.host("flip").namespace().run("ss", "-Hun").lines())
@@ -270,12 +270,12 @@ class SecurityTest {
     }
 
     private static int exitCode(Daemon program) {
-        assertThat(program.awaitEnd(PATIENCE)).as("the end").isTrue();
+        assertThat(program.awaitEnd(TIMEOUT)).as("the end").isTrue();
         return program.exitCode();
     }
 
     private static void awaitLine(Daemon program, String line) {
-        assertThat(program.awaitLine(Pattern.compile(line), PATIENCE)).as(line).isTrue();
+        assertThat(program.awaitLine(Pattern.compile(line), TIMEOUT)).as(line).isTrue();
     }
 
     private void awaitProblem(String host, String problem) {
@@ -311,7 +311,7 @@ class SecurityTest {
             Command.Result result =
                     Command.attempt(
                             "",
-                            PATIENCE,
+                            TIMEOUT,
                             Repository.launcher().toString(),
                             "config",
                             "--save",

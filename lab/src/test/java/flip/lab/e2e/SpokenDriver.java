@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A resident program on a host of the laboratory, spoken to as an agent would. */
 final class SpokenDriver implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final String END = "the end of its output";
 
@@ -81,8 +81,7 @@ final class SpokenDriver implements AutoCloseable {
 
     /** The next line that it says. */
     String next() {
-        return nextWithin(PATIENCE)
-                .orElseThrow(() -> new AssertionError("the driver says nothing"));
+        return nextWithin(TIMEOUT).orElseThrow(() -> new AssertionError("the driver says nothing"));
     }
 
     /** The next line that says more than that it still waits for a former one. */
@@ -164,7 +163,7 @@ final class SpokenDriver implements AutoCloseable {
     /** Waits until it has ended. */
     int exitCode() {
         try {
-            assertThat(process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
+            assertThat(process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                     .as("the driver has ended")
                     .isTrue();
             return process.exitValue();

@@ -33,7 +33,7 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
                         .redirectOutput(log.toFile())
                         .start();
         started = Optional.of(script);
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .untilAsserted(() -> assertThat(Files.readAllLines(log)).contains("booting"));
         systemd =
                 script.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
@@ -49,7 +49,7 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
 
     /** Repeats shell commands until they succeed. */
     void awaitSuccess(String commands) {
-        await().atMost(Scene.PATIENCE).untilAsserted(() -> run(commands));
+        await().atMost(Scene.TIMEOUT).untilAsserted(() -> run(commands));
     }
 
     /** Writes a file for root alone. */
@@ -65,13 +65,13 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
         }
         Process script = started.orElseThrow();
         script.getOutputStream().close();
-        assertThat(script.waitFor(Scene.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(script.waitFor(Scene.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private Command.Result attempt(String commands) {
         return Command.attempt(
                 "",
-                Scene.PATIENCE,
+                Scene.TIMEOUT,
                 "nsenter",
                 "--all",
                 "--target=" + systemd,

@@ -8,14 +8,14 @@ import java.util.List;
 
 /** A search path of its own: real tools that are let in, and scripts that stand in for others. */
 record Tools(Path folder) {
-    private static final List<String> USUAL =
+    private static final List<String> DEFAULT =
             List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/local/bin", "/usr/local/sbin");
 
     /** The tool as this host has it. */
     Tools real(String... names) throws IOException {
         for (String name : names) {
             Path found =
-                    USUAL.stream()
+                    DEFAULT.stream()
                             .map(each -> Path.of(each, name))
                             .filter(Files::isExecutable)
                             .findFirst()

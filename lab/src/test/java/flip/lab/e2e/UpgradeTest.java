@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.sim.Mutant;
@@ -54,7 +54,7 @@ class UpgradeTest {
         int votes = votesOnLeaving(server);
         Daemon before = scene.agents().agent(server);
         before.signal(Daemon.TERM);
-        assertThat(before.awaitEnd(PATIENCE)).isTrue();
+        assertThat(before.awaitEnd(TIMEOUT)).isTrue();
         scene.agents().startAfter(server, "export FLIP_JAR=" + version);
         scene.awaitAllUp();
 

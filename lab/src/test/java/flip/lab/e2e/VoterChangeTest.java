@@ -82,7 +82,7 @@ class VoterChangeTest {
         scene.ask(servers.last(), "server", "remove", id);
         awaitEven();
         scene.agents().agent(id).signal(Daemon.TERM);
-        assertThat(scene.agents().agent(id).awaitEnd(Scene.PATIENCE)).isTrue();
+        assertThat(scene.agents().agent(id).awaitEnd(Scene.TIMEOUT)).isTrue();
 
         assertOnlyMoved(its, from);
     }
@@ -100,7 +100,7 @@ class VoterChangeTest {
 
     /** Waits until the servers have all addresses, each its share, and until they answer. */
     private void awaitEven() {
-        await().atMost(Scene.PATIENCE)
+        await().atMost(Scene.TIMEOUT)
                 .untilAsserted(
                         () -> {
                             List<String> owners = List.copyOf(table().values());

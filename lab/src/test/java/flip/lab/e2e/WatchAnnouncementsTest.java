@@ -54,7 +54,7 @@ class WatchAnnouncementsTest {
         assertThat(announcement(held, A_WHILE)).isEmpty();
 
         watch.say("renew " + A_WHILE.toMillis());
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).as("leave is there").isPresent();
+        assertThat(announcement(held, SpokenDriver.TIMEOUT)).as("leave is there").isPresent();
         assertThat(announcement(held, A_WHILE.multipliedBy(2))).as("once").isEmpty();
 
         watch.say("announce");
@@ -62,13 +62,13 @@ class WatchAnnouncementsTest {
         assertThat(announcement(held, A_WHILE)).as("leave is over").isEmpty();
 
         watch.say("renew 60000");
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).as("leave is back").isPresent();
+        assertThat(announcement(held, SpokenDriver.TIMEOUT)).as("leave is back").isPresent();
         watch.say("renew 60000");
         watch.awaitHeard();
         assertThat(announcement(held, A_WHILE)).as("it was there").isEmpty();
 
         watch.say("announce");
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).as("as it is told").isPresent();
+        assertThat(announcement(held, SpokenDriver.TIMEOUT)).as("as it is told").isPresent();
     }
 
     @ParameterizedTest
@@ -78,7 +78,7 @@ class WatchAnnouncementsTest {
         holds(held);
         watch.say("watch ip " + held + " " + ON_ETH0, "defend ip " + held);
 
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).isPresent();
+        assertThat(announcement(held, SpokenDriver.TIMEOUT)).isPresent();
     }
 
     @ParameterizedTest
@@ -88,17 +88,17 @@ class WatchAnnouncementsTest {
         holds(held);
         watch.say("renew 60000", "watch ip " + held + " " + ON_ETH0);
         for (int times = 0; times < 5; times++) {
-            assertThat(announcement(held, SpokenDriver.PATIENCE)).isPresent();
+            assertThat(announcement(held, SpokenDriver.TIMEOUT)).isPresent();
         }
 
         one().namespace().ip("addr", "del", held, "dev", Host.INTERFACE);
-        long deadline = System.nanoTime() + SpokenDriver.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + SpokenDriver.TIMEOUT.toNanos();
         while (announcement(held, A_WHILE).isPresent()) { // What was on its way.
             assertThat(System.nanoTime()).as("it ends").isLessThan(deadline);
         }
 
         holds(held);
-        assertThat(announcement(held, SpokenDriver.PATIENCE)).isPresent();
+        assertThat(announcement(held, SpokenDriver.TIMEOUT)).isPresent();
     }
 
     @ParameterizedTest
@@ -110,9 +110,9 @@ class WatchAnnouncementsTest {
 
         watch.say("renew 60000", "watch ip " + ADDRESS + " " + config);
 
-        long first = announcement(ADDRESS, SpokenDriver.PATIENCE).orElseThrow().at();
-        assertThat(announcement(ADDRESS, SpokenDriver.PATIENCE)).isPresent();
-        long third = announcement(ADDRESS, SpokenDriver.PATIENCE).orElseThrow().at();
+        long first = announcement(ADDRESS, SpokenDriver.TIMEOUT).orElseThrow().at();
+        assertThat(announcement(ADDRESS, SpokenDriver.TIMEOUT)).isPresent();
+        long third = announcement(ADDRESS, SpokenDriver.TIMEOUT).orElseThrow().at();
         assertThat(Duration.ofNanos(third - first)).isGreaterThan(Duration.ofSeconds(1));
     }
 
@@ -144,7 +144,7 @@ class WatchAnnouncementsTest {
                                                             frame.announces(
                                                                     InetAddresses.forString(each),
                                                                     hardware)),
-                                    SpokenDriver.PATIENCE)
+                                    SpokenDriver.TIMEOUT)
                             .orElseThrow();
             moments.add(next.at());
         }

@@ -1,8 +1,8 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.PATIENCE;
 import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -134,7 +134,7 @@ class WillBesideScriptsTest {
     }
 
     private static void awaitMore(Daemon agent, Pattern pattern, int than) {
-        await().atMost(PATIENCE).until(() -> agent.lines(pattern).size() > than);
+        await().atMost(TIMEOUT).until(() -> agent.lines(pattern).size() > than);
     }
 
     /**

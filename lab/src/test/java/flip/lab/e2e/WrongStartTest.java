@@ -3,7 +3,7 @@ package flip.lab.e2e;
 import static flip.lab.e2e.Scene.ALL_UP;
 import static flip.lab.e2e.Scene.FIRST;
 import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.PATIENCE;
+import static flip.lab.e2e.Scene.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -32,8 +32,8 @@ class WrongStartTest {
 
         Daemon agent = scene.agents().start("flip1", "flip1", wrong);
 
-        assertThat(agent.awaitLine(Says.WRONG_KEY, PATIENCE)).isTrue();
-        assertThat(scene.agents().agent("flip").awaitLine(Says.WRONG_KEY, PATIENCE)).isTrue();
+        assertThat(agent.awaitLine(Says.WRONG_KEY, TIMEOUT)).isTrue();
+        assertThat(scene.agents().agent("flip").awaitLine(Says.WRONG_KEY, TIMEOUT)).isTrue();
         scene.assertNothingMoves();
         assertThat(scene.agents().agent("flip").lines(Says.WRONG_KEY)).hasSizeLessThan(FEW);
     }
@@ -84,8 +84,8 @@ class WrongStartTest {
         Daemon deaf = scene.agents().startAfter("flip", "trap '' HUP");
         Daemon usual = scene.agents().start("flip1");
 
-        assertThat(deaf.awaitLine(warning, PATIENCE)).isTrue();
-        assertThat(usual.awaitLine(Pattern.compile("ready;"), PATIENCE)).isTrue();
+        assertThat(deaf.awaitLine(warning, TIMEOUT)).isTrue();
+        assertThat(usual.awaitLine(Pattern.compile("ready;"), TIMEOUT)).isTrue();
         assertThat(usual.lines(warning)).isEmpty();
     }
 
@@ -142,7 +142,7 @@ class WrongStartTest {
     }
 
     private void assertEndsSaying(Daemon agent, Pattern what) {
-        assertThat(agent.awaitEnd(PATIENCE)).as("the agent ends").isTrue();
+        assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).as("its exit code").isNotZero();
         assertThat(agent.lines(what)).as("lines that say what: %s", agent.lines()).hasSize(1);
         assertThat(agent.lines()).noneMatch(line -> line.startsWith("\tat "));

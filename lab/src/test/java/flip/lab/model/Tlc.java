@@ -19,7 +19,7 @@ final class Tlc {
     private static final String DONE = "Model checking completed. No error has been found.";
 
     /** Time limit, much longer than any check takes on a busy machine. */
-    private static final Duration LIMIT = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private Tlc() {}
 
@@ -65,7 +65,7 @@ final class Tlc {
                         .redirectOutput(output.toFile())
                         .start();
         try {
-            if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IllegalStateException("TLC does not end: " + Files.readString(output));
             }
         } finally {

@@ -20,7 +20,7 @@ class StormTest {
     /**
      * Core that also repeats pings while their answers may be on the way, through relays at once.
      */
-    private static final Mutant IMPATIENT =
+    private static final Mutant SHORT_TIMEOUTS =
             UNMOVED_BY_ANSWERS
                     .and(
                             "flip.membership.RoundTripTime",
@@ -28,8 +28,8 @@ class StormTest {
                             "long highest = pingTimeout.toNanos() / 5;")
                     .and(
                             "flip.membership.Prober",
-                            "private static final int MOST_RELAYED = 12;",
-                            "private static final int MOST_RELAYED = 1 << 30;")
+                            "private static final int MAX_RELAYED = 12;",
+                            "private static final int MAX_RELAYED = 1 << 30;")
                     .and(
                             "flip.membership.Prober",
                             "boolean isRelayed = !now.isBefore(relayedAt);",
@@ -44,7 +44,7 @@ class StormTest {
     @ParameterizedTest
     @ValueSource(ints = {10, 50})
     void impatientServersStaySlow(int servers) throws IOException, ClassNotFoundException {
-        assertThat(IMPATIENT.run(() -> mostMessages(servers, Storm.Disturbance.SLOW, 1)))
+        assertThat(SHORT_TIMEOUTS.run(() -> mostMessages(servers, Storm.Disturbance.SLOW, 1)))
                 .isGreaterThan(2);
     }
 

@@ -14,7 +14,7 @@ public record Ballot(long counter, String proposer) implements Comparable<Ballot
      * Largest plausible step between two ballots. A forged or damaged ballot near the highest
      * number would leave no number for the next proposer.
      */
-    private static final long LONGEST_LEAP = 1L << 32;
+    private static final long MAX_LEAP = 1L << 32;
 
     @Override
     public int compareTo(Ballot other) {
@@ -28,7 +28,7 @@ public record Ballot(long counter, String proposer) implements Comparable<Ballot
 
     /** Returns whether this ballot is too far above the other to come from a correct proposer. */
     public boolean isLeapFrom(Ballot other) {
-        return counter > other.counter && counter - other.counter > LONGEST_LEAP;
+        return counter > other.counter && counter - other.counter > MAX_LEAP;
     }
 
     @Override

@@ -11,7 +11,7 @@ import com.google.common.base.Utf8;
  * @param quorum Q: number of voters that must agree to a change, at least a majority
  * @param roster all servers
  * @param timing all durations of the protocol
- * @param text at most {@link #LONGEST} bytes, as it is sent to others
+ * @param text at most {@link #MAX_BYTES} bytes, as it is sent to others
  * @param file version and digest of the file's part alone
  */
 public record ClusterConfig(
@@ -23,19 +23,19 @@ public record ClusterConfig(
         String text,
         ConfigVersion file) {
     /** Longest document, in bytes of UTF-8. It fits one TCP frame. */
-    public static final int LONGEST = 1_000_000;
+    public static final int MAX_BYTES = 1_000_000;
 
     /** Longest part of a file, in characters. The rest is for homes and orders. */
-    public static final int LONGEST_FILE = 512 * 1024;
+    public static final int MAX_FILE = 512 * 1024;
 
     /** Highest version that a message can carry. */
-    public static final long HIGHEST_VERSION = Message.HIGHEST_NUMBER;
+    public static final long MAX_VERSION = Message.MAX_NUMBER;
 
     public ClusterConfig {
         int voters = roster.voters().size();
-        if (version < 0 || version > HIGHEST_VERSION) {
+        if (version < 0 || version > MAX_VERSION) {
             throw new IllegalArgumentException(
-                    "version must be 0 to " + HIGHEST_VERSION + ", not " + version);
+                    "version must be 0 to " + MAX_VERSION + ", not " + version);
         }
         int majority = voters / 2 + 1;
         if (quorum < majority || quorum > voters) {
@@ -43,8 +43,8 @@ public record ClusterConfig(
                     "quorum must be %d to %d, a majority of the voters, not %d"
                             .formatted(majority, voters, quorum));
         }
-        int longest = file.equals(new ConfigVersion(version, digest)) ? LONGEST_FILE : LONGEST;
-        int length = longest == LONGEST ? Utf8.encodedLength(text) : text.length();
+        int longest = file.equals(new ConfigVersion(version, digest)) ? MAX_FILE : MAX_BYTES;
+        int length = longest == MAX_BYTES ? Utf8.encodedLength(text) : text.length();
         if (length > longest) {
             throw new IllegalArgumentException(
                     "the cluster's configuration has at most "

@@ -14,7 +14,7 @@ public record Message(Header header, Body body) {
      * Highest number that a message may contain. A server that counts on from a number it was told
      * therefore never reaches the end of numbers, where counting would start again from below.
      */
-    public static final long HIGHEST_NUMBER = 1L << 62;
+    public static final long MAX_NUMBER = 1L << 62;
 
     /** Content of a message beyond its header. */
     public sealed interface Body {}
@@ -55,12 +55,12 @@ public record Message(Header header, Body body) {
     /** Step 1 of a round: asks a voter to promise the ballot, and to vote on the changes. */
     public record Prepare(Round round, ImmutableList<Change> changes) implements Body {
         /** Most changes in one round. */
-        public static final int MOST_CHANGES = 64;
+        public static final int MAX_CHANGES = 64;
 
         public Prepare {
-            if (changes.size() > MOST_CHANGES) {
+            if (changes.size() > MAX_CHANGES) {
                 throw new IllegalArgumentException(
-                        "a round has at most " + MOST_CHANGES + " changes, not " + changes.size());
+                        "a round has at most " + MAX_CHANGES + " changes, not " + changes.size());
             }
         }
     }
@@ -128,7 +128,7 @@ public record Message(Header header, Body body) {
      */
     public record Contacts(String text) implements Body {
         /** Longest text in bytes. It fits into one datagram. */
-        public static final int LONGEST = 1000;
+        public static final int MAX_BYTES = 1000;
     }
 
     // Keys (docs/internals/design.md, "Keys"). The agent handles these itself, so no dump has a
@@ -140,7 +140,7 @@ public record Message(Header header, Body body) {
     /** Carries the keys of the sender, the sealing one first. */
     public record KeysOffered(long nonce, ImmutableList<String> secrets) implements Body {
         /** Most keys of a server. */
-        public static final int MOST = 8;
+        public static final int MAX_KEYS = 8;
 
         @Override
         public String toString() {
@@ -171,7 +171,7 @@ public record Message(Header header, Body body) {
     public record RecoveryAnswered(long orderDigest, boolean ordered, String refusal)
             implements Body {
         /** Longest reason in bytes of UTF-8; every reason in the code is shorter. */
-        public static final int LONGEST_REFUSAL = 512;
+        public static final int MAX_REFUSAL_LENGTH = 512;
     }
 
     // Last will (docs/internals/design.md, "The last will").

@@ -23,7 +23,7 @@ public record PossibleHoldings(boolean foreign, ImmutableList<Part> parts) {
      * Most configurations at a time. A server acquires nothing more while too many older
      * configurations still have data to release, so it never needs as many.
      */
-    public static final int MOST_PARTS = 8;
+    public static final int MAX_PARTS = 8;
 
     /**
      * Data that were, or may be, acquired under one configuration.
@@ -36,10 +36,10 @@ public record PossibleHoldings(boolean foreign, ImmutableList<Part> parts) {
             ImmutableSortedMap<String, ImmutableSortedSet<String>> data) {}
 
     public PossibleHoldings {
-        if (parts.size() > MOST_PARTS) {
+        if (parts.size() > MAX_PARTS) {
             throw new IllegalArgumentException(
                     "the data that a server holds are of at most "
-                            + MOST_PARTS
+                            + MAX_PARTS
                             + " configurations, not "
                             + parts.size());
         }

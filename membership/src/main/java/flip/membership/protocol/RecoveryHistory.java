@@ -16,17 +16,17 @@ import java.util.Set;
 public record RecoveryHistory(
         ImmutableList<Long> formerClusterIds, ImmutableSortedSet<ServerId> vacant) {
     /** Most recoveries of one cluster, so that a view stays small. */
-    public static final int MOST_RECOVERIES = 64;
+    public static final int MAX_RECOVERIES = 64;
 
     /** History of a cluster that was never recovered. */
     public static final RecoveryHistory NONE =
             new RecoveryHistory(ImmutableList.of(), ImmutableSortedSet.of());
 
     public RecoveryHistory {
-        if (formerClusterIds.size() > MOST_RECOVERIES) {
+        if (formerClusterIds.size() > MAX_RECOVERIES) {
             throw new IllegalArgumentException(
                     "a cluster can be recovered at most "
-                            + MOST_RECOVERIES
+                            + MAX_RECOVERIES
                             + " times, not "
                             + formerClusterIds.size());
         }

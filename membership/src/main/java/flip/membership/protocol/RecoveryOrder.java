@@ -26,7 +26,7 @@ public record RecoveryOrder(
      * Distance to the first epoch of the new cluster. The lost voters may have agreed to views that
      * nobody else knows, but not to so many.
      */
-    public static final long LEAP = 1_000_000;
+    public static final long EPOCH_GAP = 1_000_000;
 
     public boolean isNone() {
         return lost.isEmpty();

@@ -18,12 +18,12 @@ public record Remark(ServerId server, String system, String word, String text) {
     public static final String FENCED = "fenced";
 
     /** Longest text in bytes. With the word, it must fit into the name of a group. */
-    private static final int LONGEST_BYTES = 240;
+    private static final int MAX_BYTES = 240;
 
     public Remark {
         // Half of a character becomes a replacement character, which can be sent.
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        text = new String(bytes, 0, Math.min(bytes.length, LONGEST_BYTES), StandardCharsets.UTF_8);
+        text = new String(bytes, 0, Math.min(bytes.length, MAX_BYTES), StandardCharsets.UTF_8);
     }
 
     /** Reads a remark; empty for a real exclusion. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 /** All configured servers, sorted by priority (lower first), then by id. */
 public final class Roster {
     /** Most servers in one configuration. */
-    public static final int MOST = 255;
+    public static final int MAX_SERVERS = 255;
 
     private final ImmutableList<Server> servers;
 
@@ -23,15 +23,15 @@ public final class Roster {
     /**
      * Sorts the servers.
      *
-     * @param all at least one and at most {@link #MOST}, with unique ids
+     * @param all at least one and at most {@link #MAX_SERVERS}, with unique ids
      */
     public Roster(ImmutableList<Server> all) {
         servers =
                 ImmutableList.sortedCopyOf(
                         comparingInt(Server::priority).thenComparing(Server::id), all);
-        if (servers.isEmpty() || servers.size() > MOST) {
+        if (servers.isEmpty() || servers.size() > MAX_SERVERS) {
             throw new IllegalArgumentException(
-                    "a roster has 1 to " + MOST + " servers, not " + servers.size());
+                    "a roster has 1 to " + MAX_SERVERS + " servers, not " + servers.size());
         }
         if (servers.stream().map(Server::id).distinct().count() != servers.size()) {
             throw new IllegalArgumentException("a server id appears twice in " + servers);

@@ -7,7 +7,7 @@ package flip.membership.protocol;
  */
 public record ServerId(String value) implements Comparable<ServerId> {
     /** Longest id, in bytes of UTF-8. A relayed ping with such ids fits one datagram. */
-    public static final int LONGEST = 64;
+    public static final int MAX_BYTES = 64;
 
     public ServerId {
         int bytes = 0;
@@ -21,9 +21,9 @@ public record ServerId(String value) implements Comparable<ServerId> {
             }
             bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
         }
-        if (bytes < 1 || bytes > LONGEST) {
+        if (bytes < 1 || bytes > MAX_BYTES) {
             throw new IllegalArgumentException(
-                    "a server's id has 1 to " + LONGEST + " bytes, not " + bytes);
+                    "a server's id has 1 to " + MAX_BYTES + " bytes, not " + bytes);
         }
     }
 

@@ -40,9 +40,12 @@ public record Timing(
                 "guard must be at least a fiftieth of ping_timeout, since clocks drift",
                 guard);
         require(!mature.isNegative(), "mature must not be negative", mature);
-        if (pingPerInterval < 0 || pingPerInterval > Roster.MOST) {
+        if (pingPerInterval < 0 || pingPerInterval > Roster.MAX_SERVERS) {
             throw new IllegalArgumentException(
-                    "ping_per_interval must be 0 to " + Roster.MOST + ", not " + pingPerInterval);
+                    "ping_per_interval must be 0 to "
+                            + Roster.MAX_SERVERS
+                            + ", not "
+                            + pingPerInterval);
         }
     }
 

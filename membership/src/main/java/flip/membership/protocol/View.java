@@ -40,10 +40,10 @@ public record View(
      * Most servers that a view can remember: more than a roster has, because a view keeps servers
      * that later configurations lack.
      */
-    public static final int MOST_SERVERS = 4 * Roster.MOST;
+    public static final int MAX_SERVERS = 4 * Roster.MAX_SERVERS;
 
     /** Most exclusions in a view, so that it stays small. */
-    public static final int MOST_EXCLUSIONS = 256;
+    public static final int MAX_EXCLUSIONS = 256;
 
     /** View of a server that knows no cluster yet. */
     public static final View NONE =
@@ -95,7 +95,7 @@ public record View(
 
     public boolean hasRoomFor(Roster roster) {
         long more = roster.ids().stream().filter(id -> !serverStates.containsKey(id)).count();
-        return serverStates.size() + more <= MOST_SERVERS;
+        return serverStates.size() + more <= MAX_SERVERS;
     }
 
     /** Returns whether this view belongs to a cluster. */

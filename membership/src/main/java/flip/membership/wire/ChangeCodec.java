@@ -1,6 +1,6 @@
 package flip.membership.wire;
 
-import static flip.membership.protocol.Message.Prepare.MOST_CHANGES;
+import static flip.membership.protocol.Message.Prepare.MAX_CHANGES;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Change;
@@ -28,10 +28,10 @@ final class ChangeCodec {
 
     /** The shortest is an exclusion with an id of one letter and two empty names. */
     static final WireList<Change> CHANGES =
-            new WireList<>("changes", MOST_CHANGES, 5, ChangeCodec::write, ChangeCodec::read);
+            new WireList<>("changes", MAX_CHANGES, 5, ChangeCodec::write, ChangeCodec::read);
 
     static final WireList<Vote> VOTES =
-            new WireList<>("votes", MOST_CHANGES, 1, ChangeCodec::writeVote, ChangeCodec::readVote);
+            new WireList<>("votes", MAX_CHANGES, 1, ChangeCodec::writeVote, ChangeCodec::readVote);
 
     private ChangeCodec() {}
 

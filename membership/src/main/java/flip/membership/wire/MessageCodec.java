@@ -33,18 +33,18 @@ final class MessageCodec {
     private static final int KEYS_OFFERED = 18;
 
     /** Longest key in bytes. No configuration file is longer. */
-    private static final int LONGEST_KEY = 4 * 1024 * 1024;
+    private static final int MAX_KEY_LENGTH = 4 * 1024 * 1024;
 
     private static final WireList<String> KEYS =
             new WireList<>(
                     "keys",
-                    Message.KeysOffered.MOST,
+                    Message.KeysOffered.MAX_KEYS,
                     1,
-                    (out, key) -> out.text(key, LONGEST_KEY),
-                    in -> in.text("a key", LONGEST_KEY));
+                    (out, key) -> out.text(key, MAX_KEY_LENGTH),
+                    in -> in.text("a key", MAX_KEY_LENGTH));
 
     /** Longest configuration in bytes: UTF-8 needs at most three for one Java character. */
-    static final int LONGEST_CONFIGURATION = 3 * ClusterConfig.LONGEST;
+    static final int MAX_CONFIGURATION = 3 * ClusterConfig.MAX_BYTES;
 
     private MessageCodec() {}
 
@@ -147,12 +147,12 @@ final class MessageCodec {
             ViewCodec.writeConfigVersion(out, wanted.configVersion());
         } else if (body instanceof Message.ConfigurationOffered offered) {
             ViewCodec.writeConfigVersion(out, offered.configVersion());
-            out.text(offered.text(), LONGEST_CONFIGURATION);
+            out.text(offered.text(), MAX_CONFIGURATION);
         } else if (body instanceof Message.ExclusionRequest request) {
             out.number(request.incarnation());
             ViewCodec.EXCLUSIONS.write(out, request.exclusions());
         } else if (body instanceof Message.Contacts contacts) {
-            out.text(contacts.text(), Message.Contacts.LONGEST);
+            out.text(contacts.text(), Message.Contacts.MAX_BYTES);
         } else if (body instanceof Message.KeysWanted wanted) {
             out.fixed(wanted.nonce());
         } else if (body instanceof Message.KeysOffered offered) {
@@ -165,7 +165,7 @@ final class MessageCodec {
         } else if (body instanceof Message.RecoveryAnswered answered) {
             out.fixed(answered.orderDigest());
             out.flag(answered.ordered());
-            out.text(answered.refusal(), Message.RecoveryAnswered.LONGEST_REFUSAL);
+            out.text(answered.refusal(), Message.RecoveryAnswered.MAX_REFUSAL_LENGTH);
         }
     }
 
@@ -181,7 +181,7 @@ final class MessageCodec {
             case REFUSED -> new Message.Refused(readRound(in), readBallot(in));
             case CHOSEN -> new Message.Chosen(ViewCodec.read(in));
             case VIEW_WANTED -> new Message.ViewWanted();
-            case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.LONGEST));
+            case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.MAX_BYTES));
             case KEYS_WANTED -> new Message.KeysWanted(in.fixed("a nonce"));
             case KEYS_OFFERED -> new Message.KeysOffered(in.fixed("a nonce"), KEYS.read(in));
             case LAST_WILL -> new Message.LastWill();
@@ -202,7 +202,7 @@ final class MessageCodec {
                     new Message.RecoveryAnswered(
                             in.fixed("the digest of the recovery order"),
                             in.flag("whether the order had to be followed"),
-                            in.text("a refusal", Message.RecoveryAnswered.LONGEST_REFUSAL));
+                            in.text("a refusal", Message.RecoveryAnswered.MAX_REFUSAL_LENGTH));
             default -> new Message.Unknown(kind);
         };
     }
@@ -251,7 +251,7 @@ final class MessageCodec {
 
     static void writeBallot(WireWriter out, Ballot ballot) {
         out.number(ballot.counter());
-        out.text(ballot.proposer(), ServerId.LONGEST);
+        out.text(ballot.proposer(), ServerId.MAX_BYTES);
     }
 
     static Ballot readBallot(WireReader in) throws WireException {
@@ -259,11 +259,11 @@ final class MessageCodec {
     }
 
     static String readConfigurationText(WireReader in) throws WireException {
-        String text = in.text("a configuration", LONGEST_CONFIGURATION);
-        if (text.length() > ClusterConfig.LONGEST) {
+        String text = in.text("a configuration", MAX_CONFIGURATION);
+        if (text.length() > ClusterConfig.MAX_BYTES) {
             throw in.refusal(
                     "a configuration has at most "
-                            + ClusterConfig.LONGEST
+                            + ClusterConfig.MAX_BYTES
                             + " characters, not "
                             + text.length());
         }

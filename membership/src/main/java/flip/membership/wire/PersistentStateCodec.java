@@ -21,30 +21,30 @@ final class PersistentStateCodec {
     static final int VERSION = 5;
 
     /** Most names in one list; no configuration has as many. */
-    private static final int MOST_NAMES = ClusterConfig.LONGEST;
+    private static final int MAX_NAMES = ClusterConfig.MAX_BYTES;
 
     private static final String CONFIGURATIONS = "configurations of what is held";
 
     private static final WireList<String> DATA =
             new WireList<>(
                     "data",
-                    MOST_NAMES,
+                    MAX_NAMES,
                     1,
-                    (out, datum) -> out.text(datum, ViewCodec.LONGEST_NAME),
-                    in -> in.text("a datum's name", ViewCodec.LONGEST_NAME));
+                    (out, datum) -> out.text(datum, ViewCodec.MAX_NAME_LENGTH),
+                    in -> in.text("a datum's name", ViewCodec.MAX_NAME_LENGTH));
 
     private static final WireList<Map.Entry<String, ImmutableSortedSet<String>>> SYSTEMS =
             new WireList<>(
                     "systems",
-                    MOST_NAMES,
+                    MAX_NAMES,
                     2,
                     (out, system) -> {
-                        out.text(system.getKey(), ViewCodec.LONGEST_NAME);
+                        out.text(system.getKey(), ViewCodec.MAX_NAME_LENGTH);
                         DATA.write(out, system.getValue());
                     },
                     in ->
                             Map.entry(
-                                    in.text("a system's name", ViewCodec.LONGEST_NAME),
+                                    in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
                                     ImmutableSortedSet.copyOf(
                                             DATA.readSorted(in, Function.identity()))));
 
@@ -58,8 +58,8 @@ final class PersistentStateCodec {
         MessageCodec.writeBallot(out, persistentState.promised());
         MessageCodec.writeBallot(out, persistentState.acceptedBallot());
         ViewCodec.writeSecond(out, persistentState.knownView(), persistentState.accepted());
-        out.text(persistentState.configurationText(), MessageCodec.LONGEST_CONFIGURATION);
-        out.text(persistentState.candidateText(), MessageCodec.LONGEST_CONFIGURATION);
+        out.text(persistentState.configurationText(), MessageCodec.MAX_CONFIGURATION);
+        out.text(persistentState.candidateText(), MessageCodec.MAX_CONFIGURATION);
         writePossibleHoldings(
                 out, persistentState.possibleHoldings(), persistentState.configurationText());
         out.flag(!persistentState.recovery().isNone());
@@ -104,10 +104,10 @@ final class PersistentStateCodec {
     private static void writePossibleHoldings(
             WireWriter out, PossibleHoldings possibleHoldings, String own) {
         out.flag(possibleHoldings.foreign());
-        out.count(possibleHoldings.parts().size(), PossibleHoldings.MOST_PARTS, CONFIGURATIONS);
+        out.count(possibleHoldings.parts().size(), PossibleHoldings.MAX_PARTS, CONFIGURATIONS);
         for (PossibleHoldings.Part part : possibleHoldings.parts()) {
             String text = part.configurationText();
-            out.text(text.equals(own) ? "" : text, MessageCodec.LONGEST_CONFIGURATION);
+            out.text(text.equals(own) ? "" : text, MessageCodec.MAX_CONFIGURATION);
             SYSTEMS.write(out, part.data().entrySet());
         }
     }
@@ -115,7 +115,7 @@ final class PersistentStateCodec {
     private static PossibleHoldings readPossibleHoldings(WireReader in, String own)
             throws WireException {
         boolean foreign = in.flag("whether there may be foreign data");
-        int count = in.count(PossibleHoldings.MOST_PARTS, 2, CONFIGURATIONS);
+        int count = in.count(PossibleHoldings.MAX_PARTS, 2, CONFIGURATIONS);
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
         for (int at = 0; at < count; at++) {
             String text = MessageCodec.readConfigurationText(in);

@@ -13,7 +13,7 @@ public final class RecoveryCodec {
     private static final WireList<Long> CLUSTER_IDS =
             new WireList<>(
                     "former clusters",
-                    RecoveryHistory.MOST_RECOVERIES,
+                    RecoveryHistory.MAX_RECOVERIES,
                     8,
                     WireWriter::fixed,
                     in -> in.fixed("the id of a former cluster"));
@@ -21,7 +21,7 @@ public final class RecoveryCodec {
     private static final WireList<ServerId> IDS =
             new WireList<>(
                     "lost voters",
-                    View.MOST_SERVERS,
+                    View.MAX_SERVERS,
                     2,
                     WireWriter::id,
                     in -> in.id("a lost voter"));

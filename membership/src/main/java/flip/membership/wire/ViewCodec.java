@@ -18,7 +18,7 @@ import java.util.function.Function;
 /** Writes and reads views, server states and exclusions as bytes. */
 public final class ViewCodec {
     /** Longest name of a system or a group, in bytes. */
-    static final int LONGEST_NAME = 256;
+    static final int MAX_NAME_LENGTH = 256;
 
     private static final int VOTER = 4;
     private static final int STATE = 3;
@@ -27,7 +27,7 @@ public final class ViewCodec {
     static final WireList<Exclusion> EXCLUSIONS =
             new WireList<>(
                     "exclusions",
-                    View.MOST_EXCLUSIONS,
+                    View.MAX_EXCLUSIONS,
                     2 + 1 + 1,
                     ViewCodec::writeExclusion,
                     ViewCodec::readExclusion);
@@ -36,7 +36,7 @@ public final class ViewCodec {
     private static final WireList<Map.Entry<ServerId, ServerState>> SERVER_STATES =
             new WireList<>(
                     "server states",
-                    View.MOST_SERVERS,
+                    View.MAX_SERVERS,
                     2 + 1 + 8 + 1,
                     ViewCodec::writeServerState,
                     in -> Map.entry(in.id("a server state's server"), readServerState(in)));
@@ -49,11 +49,11 @@ public final class ViewCodec {
         out.number(view.epoch());
         writeConfigVersion(out, view.configVersion());
         out.duration(view.longestBinding());
-        out.count(view.quorum(), View.MOST_SERVERS, "voters for a quorum");
+        out.count(view.quorum(), View.MAX_SERVERS, "voters for a quorum");
         if (!view.recoveryHistory().equals(RecoveryHistory.NONE)) {
             // A view of a cluster always has servers. So a count of 0 can tell that a recovery
             // history follows.
-            out.count(0, View.MOST_SERVERS, "server states");
+            out.count(0, View.MAX_SERVERS, "server states");
             RecoveryCodec.writeHistory(out, view.recoveryHistory());
         }
         SERVER_STATES.write(out, view.serverStates().entrySet());
@@ -169,14 +169,14 @@ public final class ViewCodec {
 
     static void writeExclusion(WireWriter out, Exclusion exclusion) {
         out.id(exclusion.server());
-        out.text(exclusion.system(), LONGEST_NAME);
-        out.text(exclusion.group(), LONGEST_NAME);
+        out.text(exclusion.system(), MAX_NAME_LENGTH);
+        out.text(exclusion.group(), MAX_NAME_LENGTH);
     }
 
     static Exclusion readExclusion(WireReader in) throws WireException {
         return new Exclusion(
                 in.id("an exclusion's server"),
-                in.text("an exclusion's system", LONGEST_NAME),
-                in.text("an exclusion's group", LONGEST_NAME));
+                in.text("an exclusion's system", MAX_NAME_LENGTH),
+                in.text("an exclusion's group", MAX_NAME_LENGTH));
     }
 }

@@ -23,13 +23,13 @@ public final class Wire {
     /**
      * Longest message in bytes. It has room for two of the largest views, or for one configuration.
      */
-    public static final int LONGEST = 4 * 1024 * 1024;
+    public static final int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
     /** Longest persistent state in bytes, with all configurations that it may have. */
-    public static final int LONGEST_STATE = 16 * 1024 * 1024;
+    public static final int MAX_STATE_BYTES = 16 * 1024 * 1024;
 
     /** Longest name of a system or a datum, in bytes of UTF-8. Exclusions carry such names. */
-    public static final int LONGEST_NAME = ViewCodec.LONGEST_NAME;
+    public static final int MAX_NAME_LENGTH = ViewCodec.MAX_NAME_LENGTH;
 
     private Wire() {}
 
@@ -47,7 +47,8 @@ public final class Wire {
      * @throws WireException when the bytes are no message
      */
     public static Message decode(byte[] bytes) throws WireException {
-        return MessageCodec.readMessage(begin(bytes, LONGEST, VERSION, Message.HIGHEST_NUMBER));
+        return MessageCodec.readMessage(
+                begin(bytes, MAX_MESSAGE_BYTES, VERSION, Message.MAX_NUMBER));
     }
 
     /** Encodes a persistent state. The agent adds a checksum. */
@@ -66,7 +67,7 @@ public final class Wire {
     public static PersistentState decodeState(byte[] bytes) throws WireException {
         // The server's own numbers may be above the highest one that a message can carry.
         return PersistentStateCodec.read(
-                begin(bytes, LONGEST_STATE, PersistentStateCodec.VERSION, Long.MAX_VALUE));
+                begin(bytes, MAX_STATE_BYTES, PersistentStateCodec.VERSION, Long.MAX_VALUE));
     }
 
     /**

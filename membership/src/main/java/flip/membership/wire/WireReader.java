@@ -12,13 +12,13 @@ import java.time.Duration;
  */
 public final class WireReader {
     /** Most bytes of a number: 64 bits in groups of seven. */
-    static final int LONGEST_NUMBER = 10;
+    static final int MAX_NUMBER_LENGTH = 10;
 
     /**
      * Longest duration that is accepted. It is far above every configured duration, and far below
      * the end of moments.
      */
-    static final Duration LONGEST_DURATION = Duration.ofDays(365);
+    static final Duration MAX_DURATION = Duration.ofDays(365);
 
     private final byte[] bytes;
     private final int end;
@@ -107,7 +107,7 @@ public final class WireReader {
     private long bits(String what) throws WireException {
         int start = at;
         long value = 0;
-        for (int shift = 0; shift < 7 * LONGEST_NUMBER; shift += 7) {
+        for (int shift = 0; shift < 7 * MAX_NUMBER_LENGTH; shift += 7) {
             int octet = octet(what);
             value |= (long) (octet & 0x7f) << shift;
             if (octet < 0x80) {
@@ -137,8 +137,8 @@ public final class WireReader {
     Duration duration(String what) throws WireException {
         int start = at;
         long nanos = bits(what);
-        if (nanos < 0 || nanos > LONGEST_DURATION.toNanos()) {
-            throw refusal(start, what + " must be at most " + LONGEST_DURATION.toDays() + " days");
+        if (nanos < 0 || nanos > MAX_DURATION.toNanos()) {
+            throw refusal(start, what + " must be at most " + MAX_DURATION.toDays() + " days");
         }
         return Duration.ofNanos(nanos);
     }
@@ -160,13 +160,13 @@ public final class WireReader {
 
     String idOrEmpty(String what) throws WireException {
         int start = at;
-        String value = text(what, ServerId.LONGEST);
+        String value = text(what, ServerId.MAX_BYTES);
         return value.isEmpty() ? value : asId(start, value).value();
     }
 
     ServerId id(String what) throws WireException {
         int start = at;
-        return asId(start, text(what, ServerId.LONGEST));
+        return asId(start, text(what, ServerId.MAX_BYTES));
     }
 
     String text(String what, int longest) throws WireException {

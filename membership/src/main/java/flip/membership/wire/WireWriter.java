@@ -44,7 +44,7 @@ public final class WireWriter {
      * Writes one byte for each seven bits, the lowest first, for numbers that are usually small.
      */
     void number(long value) {
-        room(WireReader.LONGEST_NUMBER);
+        room(WireReader.MAX_NUMBER_LENGTH);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             bytes[size++] = (byte) (rest | 0x80);
@@ -84,7 +84,7 @@ public final class WireWriter {
     }
 
     void id(ServerId id) {
-        text(id.value(), ServerId.LONGEST);
+        text(id.value(), ServerId.MAX_BYTES);
     }
 
     /** Writes the length of a text, and the text. */

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 final class RandomMessages {
     private static final String LETTERS = "abcxyz019-._~é€漢";
 
-    private static final long LONGEST_NANOS = WireReader.LONGEST_DURATION.toNanos();
+    private static final long MAX_NANOS = WireReader.MAX_DURATION.toNanos();
 
     private final SplittableRandom random;
     private final List<Supplier<Message.Body>> bodies =
@@ -260,7 +260,7 @@ final class RandomMessages {
     private ServerId id() {
         return switch (random.nextInt(8)) {
             case 0 -> new ServerId("a" + text(19));
-            case 1 -> new ServerId("z".repeat(ServerId.LONGEST));
+            case 1 -> new ServerId("z".repeat(ServerId.MAX_BYTES));
             default -> new ServerId("flip" + random.nextInt(5));
         };
     }
@@ -276,14 +276,14 @@ final class RandomMessages {
 
     private Duration duration() {
         return random.nextInt(4) == 0
-                ? Duration.ofNanos(random.nextLong(LONGEST_NANOS + 1))
+                ? Duration.ofNanos(random.nextLong(MAX_NANOS + 1))
                 : Duration.ofMillis(random.nextInt(5000));
     }
 
     /** Picks a number, mostly a small one. */
     private long number() {
         return switch (random.nextInt(8)) {
-            case 0 -> Message.HIGHEST_NUMBER;
+            case 0 -> Message.MAX_NUMBER;
             case 1 -> random.nextLong() >>> random.nextInt(2, 64);
             default -> random.nextInt(200);
         };

@@ -35,7 +35,7 @@ public final class Samples {
     private Samples() {}
 
     static ServerId longest(String start) {
-        return new ServerId(start + "-".repeat(ServerId.LONGEST - start.length()));
+        return new ServerId(start + "-".repeat(ServerId.MAX_BYTES - start.length()));
     }
 
     static Header header() {
@@ -60,14 +60,14 @@ public final class Samples {
         return new Header(
                 longest(sender),
                 -1,
-                Message.HIGHEST_NUMBER,
+                Message.MAX_NUMBER,
                 -1,
                 -1,
                 -1,
-                Message.HIGHEST_NUMBER,
-                Message.HIGHEST_NUMBER,
-                Message.HIGHEST_NUMBER,
-                new ConfigVersion(Message.HIGHEST_NUMBER, -1),
+                Message.MAX_NUMBER,
+                Message.MAX_NUMBER,
+                Message.MAX_NUMBER,
+                new ConfigVersion(Message.MAX_NUMBER, -1),
                 Header.Wants.OUT,
                 true,
                 ImmutableSet.of());

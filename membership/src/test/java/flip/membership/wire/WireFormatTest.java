@@ -196,7 +196,7 @@ class WireFormatTest {
         Round round = Samples.ROUND;
         Change change = new Change.Form(new ConfigVersion(1, 1));
         ImmutableList<Change> most =
-                ImmutableList.copyOf(Collections.nCopies(Message.Prepare.MOST_CHANGES, change));
+                ImmutableList.copyOf(Collections.nCopies(Message.Prepare.MAX_CHANGES, change));
         ImmutableList<Change> more =
                 ImmutableList.<Change>builder().addAll(most).add(change).build();
 
@@ -220,8 +220,8 @@ class WireFormatTest {
     @Test
     void countingOnFromANumberInAMessageNeverOverflows() throws WireException {
         WireWriter out = new WireWriter();
-        out.number(Message.HIGHEST_NUMBER);
-        out.number(Message.HIGHEST_NUMBER + 1);
+        out.number(Message.MAX_NUMBER);
+        out.number(Message.MAX_NUMBER + 1);
         out.number(-1);
         WireReader reader = reader(out.toBytes());
 
@@ -236,11 +236,11 @@ class WireFormatTest {
     @Test
     void aDurationLongerThanAnyConfiguredOneIsRefused() throws WireException {
         WireWriter out = new WireWriter();
-        out.duration(WireReader.LONGEST_DURATION);
-        out.duration(WireReader.LONGEST_DURATION.plusNanos(1));
+        out.duration(WireReader.MAX_DURATION);
+        out.duration(WireReader.MAX_DURATION.plusNanos(1));
         WireReader reader = reader(out.toBytes());
 
-        assertThat(reader.duration("a grant's length")).isEqualTo(WireReader.LONGEST_DURATION);
+        assertThat(reader.duration("a grant's length")).isEqualTo(WireReader.MAX_DURATION);
         assertThatThrownBy(() -> reader.duration("a grant's length"))
                 .hasMessageStartingWith("a grant's length must be at most 365 days");
     }
@@ -286,7 +286,7 @@ class WireFormatTest {
     }
 
     private static WireReader reader(byte[] bytes) {
-        return new WireReader(bytes, Message.HIGHEST_NUMBER);
+        return new WireReader(bytes, Message.MAX_NUMBER);
     }
 
     private static byte[] sample(String name) {

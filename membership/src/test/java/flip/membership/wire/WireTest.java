@@ -146,9 +146,9 @@ class WireTest {
                         new Message.Ack(
                                 -1,
                                 new LeaseGrant(
-                                        Message.HIGHEST_NUMBER,
-                                        Message.HIGHEST_NUMBER,
-                                        WireReader.LONGEST_DURATION)));
+                                        Message.MAX_NUMBER,
+                                        Message.MAX_NUMBER,
+                                        WireReader.MAX_DURATION)));
         Message relayed =
                 new Message(
                         Samples.largest("relay"),
@@ -183,14 +183,14 @@ class WireTest {
         long most = Long.MAX_VALUE;
         ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
                 ImmutableSortedMap.naturalOrder();
-        for (int at = 0; at < View.MOST_SERVERS; at++) {
+        for (int at = 0; at < View.MAX_SERVERS; at++) {
             serverStates.put(
                     Samples.longest("server" + at),
                     new ServerState(new Incarnation(-1, most), ServerState.State.OUT, true));
         }
-        String name = "n".repeat(Wire.LONGEST_NAME - 4);
+        String name = "n".repeat(Wire.MAX_NAME_LENGTH - 4);
         ImmutableSortedSet.Builder<Exclusion> exclusions = ImmutableSortedSet.naturalOrder();
-        for (int at = 0; at < View.MOST_EXCLUSIONS; at++) {
+        for (int at = 0; at < View.MAX_EXCLUSIONS; at++) {
             exclusions.add(new Exclusion(Samples.longest("x"), name, name + at));
         }
         View view =
@@ -199,13 +199,13 @@ class WireTest {
                         most,
                         most,
                         new ConfigVersion(most, -1),
-                        WireReader.LONGEST_DURATION,
-                        View.MOST_SERVERS,
+                        WireReader.MAX_DURATION,
+                        View.MAX_SERVERS,
                         serverStates.buildOrThrow(),
                         exclusions.build());
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
-        for (int part = 0; part < PossibleHoldings.MOST_PARTS; part++) {
-            String text = part + "€".repeat(ClusterConfig.LONGEST_FILE - 1);
+        for (int part = 0; part < PossibleHoldings.MAX_PARTS; part++) {
+            String text = part + "€".repeat(ClusterConfig.MAX_FILE - 1);
             parts.add(new PossibleHoldings.Part(text, ImmutableSortedMap.of()));
         }
         PersistentState persistentState =
@@ -217,14 +217,14 @@ class WireTest {
                         Samples.ROUND.ballot(),
                         Samples.ROUND.ballot(),
                         View.NONE,
-                        "€".repeat(ClusterConfig.LONGEST_FILE),
-                        "€".repeat(ClusterConfig.LONGEST_FILE),
+                        "€".repeat(ClusterConfig.MAX_FILE),
+                        "€".repeat(ClusterConfig.MAX_FILE),
                         new PossibleHoldings(false, parts.build()),
                         RecoveryOrder.NONE);
 
         byte[] bytes = Wire.encodeState(persistentState);
 
-        assertThat(bytes.length).isLessThan(Wire.LONGEST_STATE);
+        assertThat(bytes.length).isLessThan(Wire.MAX_STATE_BYTES);
         assertThat(Wire.decodeState(bytes)).isEqualTo(persistentState);
     }
 

@@ -13,7 +13,7 @@ public final class CatalogCache implements CatalogReader {
      * Most catalogs in the cache, more than can be in force or proposed at a time. A forgotten one
      * is read again.
      */
-    static final int MOST = 8;
+    static final int MAX_ENTRIES = 8;
 
     private final CatalogReader reader;
 
@@ -53,7 +53,7 @@ public final class CatalogCache implements CatalogReader {
     private Catalog used(Catalog catalog) {
         catalogs.removeIf(known -> known.configuration().equals(catalog.configuration()));
         catalogs.addFirst(catalog);
-        if (catalogs.size() > MOST) {
+        if (catalogs.size() > MAX_ENTRIES) {
             catalogs.removeLast();
         }
         return catalog;

@@ -31,14 +31,14 @@ import java.util.function.BiFunction;
  * the system, in two hexadecimal digits. A text without this part is a plain file.
  */
 public final class Document {
-    private static final String BETWEEN = "\n--\n";
+    private static final String SEPARATOR = "\n--\n";
     private static final int HEX = 16;
 
     private Document() {}
 
     /** The file's part of a text. */
     public static String filePart(String text) {
-        int end = text.indexOf(BETWEEN);
+        int end = text.indexOf(SEPARATOR);
         return end < 0 ? text : text.substring(0, end);
     }
 
@@ -70,7 +70,7 @@ public final class Document {
         }
         ImmutableSortedMap<String, SystemSpec> systems = builder.buildOrThrow();
         ClusterConfig base = file.configuration();
-        String text = filePart(base.text()) + BETWEEN + lines(number, revision, systems);
+        String text = filePart(base.text()) + SEPARATOR + lines(number, revision, systems);
         return new Catalog(
                 new ClusterConfig(
                         number,
@@ -143,7 +143,7 @@ public final class Document {
         if (filePart.length() == text.length()) {
             return file;
         }
-        String rest = text.substring(filePart.length() + BETWEEN.length());
+        String rest = text.substring(filePart.length() + SEPARATOR.length());
         List<List<String>> lines =
                 Lists.transform(
                         Splitter.on('\n').splitToList(rest), Splitter.on('\t')::splitToList);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 public record Order(Kind kind, String server, String system, String group, Note note) {
     /** Most orders in one document. */
-    public static final int MOST = 256;
+    public static final int MAX_CONSTRAINTS = 256;
 
     /** Kind of an order. */
     public enum Kind {
@@ -40,14 +40,16 @@ public record Order(Kind kind, String server, String system, String group, Note 
      */
     public record Note(String author, long atMillis, long untilMillis, String reason) {
         /** Most characters of author and reason. */
-        public static final int LONGEST = 200;
+        public static final int MAX_LENGTH = 200;
 
         public Note {
             if (!isLine(author)
                     || !isLine(reason)
-                    || Math.max(author.length(), reason.length()) > LONGEST) {
+                    || Math.max(author.length(), reason.length()) > MAX_LENGTH) {
                 throw new IllegalArgumentException(
-                        "an author or a reason is one line of at most " + LONGEST + " characters");
+                        "an author or a reason is one line of at most "
+                                + MAX_LENGTH
+                                + " characters");
             }
         }
     }

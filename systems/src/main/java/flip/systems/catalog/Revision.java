@@ -22,10 +22,10 @@ public record Revision(
                 || !keyIds.stream().allMatch(Order::isLine)) {
             throw new IllegalArgumentException("an author or a summary is one line");
         }
-        if (orders.size() > Order.MOST) {
+        if (orders.size() > Order.MAX_CONSTRAINTS) {
             throw new IllegalArgumentException(
                     "at most "
-                            + Order.MOST
+                            + Order.MAX_CONSTRAINTS
                             + " orders can be in force: end some, or write `prefer` in the configuration");
         }
     }

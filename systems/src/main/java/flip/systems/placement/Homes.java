@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 final class Homes {
     /** A home and two stand-ins. So the groups of two lost servers are dealt by load. */
-    private static final int PLACES = 3;
+    private static final int PREFERENCE_LIST_SIZE = 3;
 
     /** One group, with the servers that it was dealt so far. */
     private record Slot(SystemSpec spec, DataGroup group, List<ServerId> dealt) {
@@ -308,7 +308,7 @@ final class Homes {
         // What each server gets in addition when exactly these servers have to be passed over.
         Map<Set<ServerId>, Loads> added = new LinkedHashMap<>();
         added.put(ImmutableSet.of(), loads);
-        for (int place = 1; place < PLACES; place++) {
+        for (int place = 1; place < PREFERENCE_LIST_SIZE; place++) {
             List<Slot> open = new ArrayList<>();
             for (Slot slot : all()) {
                 if (slot.order().size() > place) {

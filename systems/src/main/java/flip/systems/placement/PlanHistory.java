@@ -17,7 +17,7 @@ public final class PlanHistory {
      * Most changes of the owners of one datum. A server that has not settled for longer is waited
      * for until it does. That costs time and never safety.
      */
-    static final int MOST = 32;
+    static final int MAX_CHANGES = 32;
 
     /** Owners of each configured datum, by the epoch in which they got it. */
     private final Map<DatumName, TreeMap<Long, ImmutableList<ServerId>>> owners = new TreeMap<>();
@@ -63,7 +63,7 @@ public final class PlanHistory {
         if (!present.equals(former)) {
             changes.put(latest, present);
         }
-        if (changes.size() > MOST) {
+        if (changes.size() > MAX_CHANGES) {
             changes.pollFirstEntry();
         }
     }

@@ -42,12 +42,12 @@ class CatalogCacheTest {
 
     @Test
     void theLeastRecentlyUsedCatalogIsForgotten() {
-        for (int version = 1; version <= CatalogCache.MOST; version++) {
+        for (int version = 1; version <= CatalogCache.MAX_ENTRIES; version++) {
             catalogCache.read("configuration " + version);
         }
 
         assertThat(catalogCache.inForce(view(1, documented()))).isEmpty();
         catalogCache.read("configuration 1");
-        assertThat(read).hasSize(CatalogCache.MOST);
+        assertThat(read).hasSize(CatalogCache.MAX_ENTRIES);
     }
 }

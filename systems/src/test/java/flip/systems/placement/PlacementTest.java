@@ -30,8 +30,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PlacementTest {
-    private static final int MOST_SERVERS = 6;
-    private static final int MOST_DATA = 9;
+    private static final int MAX_SERVERS = 6;
+    private static final int MAX_DATA = 9;
 
     /** Deployment with a number of servers, their priorities, and a number of data. */
     private record Deployment(List<Server> servers, Catalog catalog) {
@@ -52,8 +52,8 @@ class PlacementTest {
 
     private static List<Deployment> everyDeployment() {
         List<Deployment> all = new ArrayList<>();
-        for (int servers = 0; servers <= MOST_SERVERS; servers++) {
-            for (int data = 0; data <= MOST_DATA; data++) {
+        for (int servers = 0; servers <= MAX_SERVERS; servers++) {
+            for (int data = 0; data <= MAX_DATA; data++) {
                 for (int priorities = 0; priorities < 1 << servers; priorities++) {
                     all.add(deployment(servers, data, priorities));
                 }

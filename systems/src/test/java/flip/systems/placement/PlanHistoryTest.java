@@ -59,7 +59,7 @@ class PlanHistoryTest {
     @Test
     void onlyTheLastOwnersOfADatumAreKept() throws Exception {
         Catalog catalog = carrying(0, 0);
-        for (long epoch = 1; epoch <= 5 * PlanHistory.MOST; epoch++) {
+        for (long epoch = 1; epoch <= 5 * PlanHistory.MAX_CHANGES; epoch++) {
             plan(
                     catalog,
                     epoch,
@@ -70,7 +70,8 @@ class PlanHistoryTest {
 
         assertThat(kept).noneMatch(Plan.class::isInstance).noneMatch(PlacedGroup.class::isInstance);
         // For each datum there are its name and its former owners.
-        assertThat(kept.size()).isLessThan(DATA * (PlanHistory.MOST + 4) + SERVERS.size() + 9);
+        assertThat(kept.size())
+                .isLessThan(DATA * (PlanHistory.MAX_CHANGES + 4) + SERVERS.size() + 9);
     }
 
     @Test
@@ -89,7 +90,7 @@ class PlanHistoryTest {
 
     @Test
     void anOwnerThatWasForgottenMayHaveBeenAnybody() {
-        for (long epoch = 1; epoch <= PlanHistory.MOST + 1; epoch++) {
+        for (long epoch = 1; epoch <= PlanHistory.MAX_CHANGES + 1; epoch++) {
             plan(carrying(0, 0), epoch, epoch % 2 == 0 ? "a" : "b");
         }
 

@@ -46,7 +46,7 @@ public final class AdminClient {
     private static final Path FOLDER = Path.of("/run/flip");
 
     /** The socket of an agent that runs as root, unless its configuration names another. */
-    private static final Path USUAL = FOLDER.resolve("flip.sock");
+    private static final Path DEFAULT_SOCKET = FOLDER.resolve("flip.sock");
 
     private static final byte[] END_OF_HEAD = "\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3}) ");
@@ -57,7 +57,7 @@ public final class AdminClient {
     /** The same for an answer that other servers take part in. The agent gives up before. */
     private static final long SLOW_TIMEOUT_SECONDS = 30;
 
-    private static final int LONGEST_ANSWER_BYTES = 16 << 20;
+    private static final int MAX_ANSWER_BYTES = 16 << 20;
 
     @Option(
             names = {"-s", "--socket"},
@@ -174,8 +174,8 @@ public final class AdminClient {
         Optional<Path> named =
                 socket.or(() -> Optional.ofNullable(System.getenv("FLIP_SOCKET")).map(Path::of))
                         .filter(path -> !path.toString().isEmpty());
-        if (named.isPresent() || Files.exists(USUAL)) {
-            return named.orElse(USUAL);
+        if (named.isPresent() || Files.exists(DEFAULT_SOCKET)) {
+            return named.orElse(DEFAULT_SOCKET);
         }
         List<Path> others = others();
         if (others.size() > 1) {
@@ -184,7 +184,7 @@ public final class AdminClient {
                     "several agents are on this host; name the socket of one with -s: "
                             + others.stream().map(Path::toString).collect(joining(", ")));
         }
-        return others.isEmpty() ? USUAL : others.get(0);
+        return others.isEmpty() ? DEFAULT_SOCKET : others.get(0);
     }
 
     /** The sockets of agents that share a host. Each has the id of its server as its name. */
@@ -254,7 +254,7 @@ public final class AdminClient {
             channel.connect(UnixDomainSocketAddress.of(path));
             agentUser = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
-            return answer(Channels.newInputStream(channel).readNBytes(LONGEST_ANSWER_BYTES));
+            return answer(Channels.newInputStream(channel).readNBytes(MAX_ANSWER_BYTES));
         } catch (AsynchronousCloseException e) {
             throw silent(path, "no answer for " + limit + " s");
         } catch (IOException e) {

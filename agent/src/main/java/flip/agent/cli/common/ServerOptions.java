@@ -11,8 +11,8 @@ public final class ServerOptions {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "The configuration (" + ConfigurationFile.USUAL + ").")
-    private Path config = Path.of(ConfigurationFile.USUAL);
+            description = "The configuration (" + ConfigurationFile.DEFAULT_PATH + ").")
+    private Path config = Path.of(ConfigurationFile.DEFAULT_PATH);
 
     @Option(
             names = {"-n", "--name"},

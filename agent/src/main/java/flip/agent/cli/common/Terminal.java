@@ -14,9 +14,9 @@ public final class Terminal {
     public static final int UNBOUNDED = Integer.MAX_VALUE / 2;
 
     /** The least width that is used. Nothing can be read on fewer columns. */
-    private static final int FEWEST = 20;
+    private static final int MIN_COLUMNS = 20;
 
-    private static final Pattern PAINT = Pattern.compile("\u001b\\[[0-9;]*m");
+    private static final Pattern COLOR_CODE = Pattern.compile("\u001b\\[[0-9;]*m");
     private static final Pattern SIZE = Pattern.compile("\\d+ (\\d+)\\s*");
 
     private Terminal() {}
@@ -31,12 +31,12 @@ public final class Terminal {
         ProcessLauncher.Result asked = ProcessLauncher.run(List.of("sh", "-c", "stty size <" + of));
         Matcher size = SIZE.matcher(asked.output());
         int columns = asked.isOk() && size.matches() ? Integer.parseInt(size.group(1)) : 0;
-        return columns == 0 ? UNBOUNDED : Math.max(FEWEST, columns);
+        return columns == 0 ? UNBOUNDED : Math.max(MIN_COLUMNS, columns);
     }
 
     /** The number of columns that a text takes, without its colors. */
     public static int width(String text) {
-        String plain = PAINT.matcher(text).replaceAll("");
+        String plain = COLOR_CODE.matcher(text).replaceAll("");
         return plain.codePointCount(0, plain.length());
     }
 

@@ -36,7 +36,7 @@ final class DatagramRelay implements DemoNetwork {
     private static final String PRINT = "/bin/echo";
 
     /** Longest datagram that UDP allows. */
-    private static final int LONGEST_BYTES = 65536;
+    private static final int MAX_BYTES = 65536;
 
     private final String reason;
     private final Selector selector;
@@ -151,7 +151,7 @@ final class DatagramRelay implements DemoNetwork {
     }
 
     private void pass() {
-        ByteBuffer datagram = ByteBuffer.allocate(LONGEST_BYTES);
+        ByteBuffer datagram = ByteBuffer.allocate(MAX_BYTES);
         try {
             while (selector.isOpen()) {
                 selector.select(key -> passAll(key, datagram));

@@ -14,10 +14,10 @@ import java.util.List;
 
 /** Live table of the demo's servers, and the keys with which people break them. */
 final class DemoConsole {
-    private static final long LOOK_PERIOD_MS = 100;
+    private static final long POLL_PERIOD_MS = 100;
 
     /** So many fit on a terminal of 24 lines, beside the rest. */
-    private static final int MOST_NEWS = 6;
+    private static final int MAX_EVENT_LINES = 6;
 
     private static final List<String> KEYS =
             List.of(
@@ -62,7 +62,7 @@ final class DemoConsole {
         while (!out.checkError()) {
             show(cluster.snapshot());
             if (keys.available() == 0) {
-                Thread.sleep(LOOK_PERIOD_MS); // Pause between two snapshots.
+                Thread.sleep(POLL_PERIOD_MS); // Pause between two snapshots.
                 continue;
             }
             char key = (char) keys.read();
@@ -115,7 +115,7 @@ final class DemoConsole {
     }
 
     private void tell(String line) {
-        if (news.size() == MOST_NEWS) {
+        if (news.size() == MAX_EVENT_LINES) {
             news.removeFirst();
         }
         news.addLast(line);

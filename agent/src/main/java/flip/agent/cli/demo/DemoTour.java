@@ -44,7 +44,7 @@ final class DemoTour {
     private static final Duration PARTITION = Duration.ofSeconds(6);
 
     private static final String INDENT = "   ";
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(50);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(50);
 
     private final DemoCluster cluster;
     private final PrintWriter out;
@@ -142,7 +142,7 @@ final class DemoTour {
             if (timer.elapsed().compareTo(bound) > 0) {
                 throw failed("within " + FailoverTimer.seconds(bound) + ": " + left.get());
             }
-            Thread.sleep(LOOK_PERIOD.toMillis()); // Pause between two snapshots.
+            Thread.sleep(POLL_PERIOD.toMillis()); // Pause between two snapshots.
             left = missing.apply(look());
         }
     }
@@ -153,7 +153,7 @@ final class DemoTour {
             if (taken.isPresent()) {
                 throw failed("without a majority: " + taken.get());
             }
-            Thread.sleep(LOOK_PERIOD.toMillis()); // Pause between two snapshots.
+            Thread.sleep(POLL_PERIOD.toMillis()); // Pause between two snapshots.
         }
     }
 

@@ -24,8 +24,8 @@ final class NeighboursCheck {
     /** Port of the discard service (RFC 863). */
     private static final int DISCARD = 9;
 
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(50);
     private static final Splitter SPACES = Splitter.on(' ').omitEmptyStrings();
 
     private NeighboursCheck() {}
@@ -41,9 +41,8 @@ final class NeighboursCheck {
         long begun = System.nanoTime();
         for (InetAddress address : addresses) {
             List<String> words = neighbour(address);
-            while (words.contains("INCOMPLETE")
-                    && System.nanoTime() - begun < LONGEST_WAIT.toNanos()) {
-                LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            while (words.contains("INCOMPLETE") && System.nanoTime() - begun < MAX_WAIT.toNanos()) {
+                LockSupport.parkNanos(POLL_PERIOD.toNanos());
                 words = neighbour(address);
             }
             int hardware = words.indexOf("lladdr") + 1;

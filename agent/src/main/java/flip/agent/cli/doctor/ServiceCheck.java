@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Checks whether a service manager releases what a dead agent leaves. */
 final class ServiceCheck {
-    private static final String USUAL = "flip.service";
+    private static final String DEFAULT_UNIT = "flip.service";
 
     /** A user who poses as the agent may choose this name. Root then uses it in commands. */
     private static final Pattern UNIT =
@@ -31,7 +31,7 @@ final class ServiceCheck {
     }
 
     List<Finding> findings() {
-        String unit = agent.map(it -> unit(it.agent().pid())).orElse(USUAL);
+        String unit = agent.map(it -> unit(it.agent().pid())).orElse(DEFAULT_UNIT);
         if (unit.isEmpty()) {
             return List.of(
                     Finding.warn("service", "the agent runs under no service manager", REMEDY));

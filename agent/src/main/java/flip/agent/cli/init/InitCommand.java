@@ -60,7 +60,7 @@ public final class InitCommand implements Callable<Integer> {
     private static final String EXAMPLE =
             "flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 --address 10.0.0.50 --interface eth0";
 
-    private static final int FEWEST_SERVERS = 3;
+    private static final int MIN_SERVERS = 3;
 
     private static final Splitter WORDS = Splitter.on(CharMatcher.anyOf(" ,\t")).omitEmptyStrings();
 
@@ -102,8 +102,8 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "-c", "--config"},
             paramLabel = "FILE",
-            description = "The file to write (" + ConfigurationFile.USUAL + ").")
-    private Path file = Path.of(ConfigurationFile.USUAL);
+            description = "The file to write (" + ConfigurationFile.DEFAULT_PATH + ").")
+    private Path file = Path.of(ConfigurationFile.DEFAULT_PATH);
 
     @Option(names = "--force", description = "Replace the file if there is one, and its key.")
     private boolean force;
@@ -260,7 +260,7 @@ public final class InitCommand implements Callable<Integer> {
                 throw refused("two servers have the name " + parts.get(0) + ": give each its own");
             }
         }
-        if (all.size() < FEWEST_SERVERS) {
+        if (all.size() < MIN_SERVERS) {
             throw refused(
                     "a cluster needs at least three servers, not "
                             + all.size()

@@ -63,12 +63,12 @@ final class NextSteps {
         if (!isHere.test(ip)) {
             // As scp takes it.
             String host = ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip;
-            String to = quoted("root@" + host + ":" + ConfigurationFile.USUAL);
+            String to = quoted("root@" + host + ":" + ConfigurationFile.DEFAULT_PATH);
             return Optional.of("  scp " + from + " " + to);
         }
-        return file.toString().equals(ConfigurationFile.USUAL)
+        return file.toString().equals(ConfigurationFile.DEFAULT_PATH)
                 ? Optional.empty()
-                : Optional.of("  cp " + from + " " + ConfigurationFile.USUAL);
+                : Optional.of("  cp " + from + " " + ConfigurationFile.DEFAULT_PATH);
     }
 
     /** The path as a shell reads it, from the folder that the command was called in. */

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
             "  flip import vippy /etc/vippy.conf --arbiter arbiter=10.0.0.3"
         })
 public final class ImportCommand implements Callable<Integer> {
-    private static final int FEWEST_VOTERS = 3;
+    private static final int MIN_VOTERS = 3;
     private static final String NO_QUORUM =
             "with fewer than three servers, nothing fails over when one is lost";
 
@@ -79,8 +79,8 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "The new file to write (" + ConfigurationFile.USUAL + ").")
-    private Path target = Path.of(ConfigurationFile.USUAL);
+            description = "The new file to write (" + ConfigurationFile.DEFAULT_PATH + ").")
+    private Path target = Path.of(ConfigurationFile.DEFAULT_PATH);
 
     public ImportCommand() {}
 
@@ -90,7 +90,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (!Collections.disjoint(translation.servers().keySet(), arbiters.keySet())) {
             throw failed("the arbiter has the name of another server: give it its own");
         }
-        if (translation.servers().size() + arbiters.size() < FEWEST_VOTERS) {
+        if (translation.servers().size() + arbiters.size() < MIN_VOTERS) {
             if (!unsafe) {
                 throw failed(
                         NO_QUORUM

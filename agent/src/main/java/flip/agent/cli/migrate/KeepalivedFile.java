@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 final class KeepalivedFile {
     /** What to do instead, by a pattern for the name of a line. The first that matches counts. */
-    private static final ImmutableMap<String, String> INSTEAD =
+    private static final ImmutableMap<String, String> ALTERNATIVES =
             ImmutableMap.<String, String>builder()
                     .put("authentication", "not needed: the \"key\" seals every packet")
                     .put(
@@ -120,6 +120,6 @@ final class KeepalivedFile {
     }
 
     private static String instead(String name) {
-        return Maps.filterKeys(INSTEAD, name::matches).values().iterator().next();
+        return Maps.filterKeys(ALTERNATIVES, name::matches).values().iterator().next();
     }
 }

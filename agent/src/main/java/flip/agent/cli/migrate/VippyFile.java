@@ -16,7 +16,7 @@ import java.util.Map;
  * too.
  */
 final class VippyFile {
-    private static final ImmutableMap<String, String> INSTEAD =
+    private static final ImmutableMap<String, String> ALTERNATIVES =
             ImmutableMap.of(
                     "chat",
                             "flip needs no multicast; the \"ip\" of each server must reach it on UDP and TCP port 2200",
@@ -82,7 +82,7 @@ final class VippyFile {
             default ->
                     to.note(
                             key,
-                            INSTEAD.getOrDefault(
+                            ALTERNATIVES.getOrDefault(
                                     key, "vippy does not document this key; it is left out"));
         }
     }

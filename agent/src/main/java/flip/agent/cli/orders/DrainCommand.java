@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  flip drain web1 --reason 'new kernel'", "  flip drain web1 --for 2h"})
 final class DrainCommand implements Callable<Integer> {
     /** Most groups that move one after the other. A step takes up to a heartbeat. */
-    private static final int MOST_STEPS = 32;
+    private static final int MAX_STEPS = 32;
 
     /** Life of a step. If this command is ended half-way, the data return after that. */
     private static final String STEP_LENGTH = "10m";
@@ -56,7 +56,7 @@ final class DrainCommand implements Callable<Integer> {
                         .map(it -> List.of(it.system(), it.group()))
                         .distinct()
                         .toList();
-        if (atOnce || groups.size() < 2 || groups.size() > MOST_STEPS) {
+        if (atOnce || groups.size() < 2 || groups.size() > MAX_STEPS) {
             return client.print(client.send(drain, false));
         }
         long revision = preview.revision();

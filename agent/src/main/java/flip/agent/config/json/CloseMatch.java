@@ -12,13 +12,13 @@ import java.util.Optional;
  * swapped.
  */
 public final class CloseMatch {
-    private static final int LONGEST = 64;
+    private static final int MAX_LENGTH = 64;
 
     private CloseMatch() {}
 
     /** The known word that is closest to the written one; empty when none is close. */
     public static Optional<String> of(String written, Collection<String> known) {
-        if (written.length() > LONGEST) {
+        if (written.length() > MAX_LENGTH) {
             return Optional.empty();
         }
         String plain = plain(written);

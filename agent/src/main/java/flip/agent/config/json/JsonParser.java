@@ -23,16 +23,16 @@ public final class JsonParser {
     /**
      * Most levels: deeper than any configuration, but shallow enough for the agent's small stacks.
      */
-    public static final int MOST_LEVELS = 32;
+    public static final int MAX_LEVELS = 32;
 
     /** Most values: many times a large configuration, but few enough for the agent's small heap. */
-    public static final int MOST_VALUES = 50_000;
+    public static final int MAX_VALUES = 50_000;
 
     /** Longest key: longer than any name. */
-    public static final int LONGEST_KEY = 1000;
+    public static final int MAX_KEY_LENGTH = 1000;
 
     /** Longest number. No key needs a longer one. */
-    private static final int LONGEST_NUMBER = 64;
+    private static final int MAX_NUMBER_LENGTH = 64;
 
     private final SourceText source;
     private final Problems problems;
@@ -49,7 +49,7 @@ public final class JsonParser {
         this.problems = problems;
         reader = new JsonReader(new StringReader(source.text()));
         reader.setStrictness(Strictness.STRICT);
-        reader.setNestingLimit(MOST_LEVELS);
+        reader.setNestingLimit(MAX_LEVELS);
     }
 
     /** Exception: the text is over a limit, so the parser stops. */
@@ -90,8 +90,8 @@ public final class JsonParser {
 
     private Json value(String at) throws IOException {
         path = at;
-        if (++values > MOST_VALUES) {
-            throw new TooMuch("the file has more than " + MOST_VALUES + " values");
+        if (++values > MAX_VALUES) {
+            throw new TooMuch("the file has more than " + MAX_VALUES + " values");
         }
         SourcePosition place = source.place(skipped(), at);
         return switch (reader.peek()) {
@@ -117,8 +117,8 @@ public final class JsonParser {
         while (reader.hasNext()) {
             SourcePosition start = source.place(skipped(), at);
             String key = reader.nextName();
-            if (key.length() > LONGEST_KEY) {
-                throw new TooMuch("a key may have at most " + LONGEST_KEY + " characters");
+            if (key.length() > MAX_KEY_LENGTH) {
+                throw new TooMuch("a key may have at most " + MAX_KEY_LENGTH + " characters");
             }
             // After a stray brace, a secret stands in the place of a name.
             String shown = BELOW_SECRET.matcher(at).lookingAt() ? "***" : key;
@@ -157,7 +157,7 @@ public final class JsonParser {
     }
 
     private Json number(SourcePosition place, String spelling) {
-        if (spelling.length() <= LONGEST_NUMBER && !LONG_EXPONENT.matcher(spelling).find()) {
+        if (spelling.length() <= MAX_NUMBER_LENGTH && !LONG_EXPONENT.matcher(spelling).find()) {
             BigDecimal value = new BigDecimal(spelling);
             BigDecimal plain = value.signum() == 0 ? BigDecimal.ZERO : value.stripTrailingZeros();
             return new Json.Amount(place, plain.toPlainString());

@@ -5,7 +5,7 @@ import java.util.Collection;
 
 /** Parts of sentences about problems. */
 public final class ProblemText {
-    private static final int LONGEST = 40;
+    private static final int MAX_LENGTH = 40;
 
     private ProblemText() {}
 
@@ -17,7 +17,9 @@ public final class ProblemText {
     /** Quotes the beginning of a text. Keys are hidden first: a part of one is not recognised. */
     public static String quoted(String whole) {
         String text = SecretMask.without(whole);
-        return "\"" + (text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text) + "\"";
+        return "\""
+                + (text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text)
+                + "\"";
     }
 
     /** Replaces characters that end a line, or that control a terminal, as JSON does. */

@@ -10,7 +10,7 @@ import java.util.List;
 /** Problems found in one file so far. */
 public final class Problems {
     /** Most problems. A file of nonsense could have millions. */
-    private static final int MOST = 200;
+    private static final int MAX_PROBLEMS = 200;
 
     private final SourceText source;
     private final boolean strict;
@@ -66,7 +66,7 @@ public final class Problems {
 
     private void add(
             Problem.Severity severity, SourcePosition position, String what, String remedy) {
-        if (found.size() < MOST
+        if (found.size() < MAX_PROBLEMS
                 || found.stream().noneMatch(other -> other.severity() == severity)) {
             found.add(source.problem(severity, position, what, remedy));
         }

@@ -21,8 +21,8 @@ public record SourcePosition(int line, int column, String path)
      */
     private static final String MORE = "...";
 
-    private static final int LONGEST_PATH = 240;
-    private static final int LONGEST_KEY = 80;
+    private static final int MAX_PATH_LENGTH = 240;
+    private static final int MAX_KEY_LENGTH = 80;
 
     /** Path of a member of the object at this path. */
     public static String member(String path, String key) {
@@ -31,7 +31,9 @@ public record SourcePosition(int line, int column, String path)
         }
         String masked = SecretMask.without(key);
         String shown =
-                masked.length() > LONGEST_KEY ? masked.substring(0, LONGEST_KEY) + MORE : masked;
+                masked.length() > MAX_KEY_LENGTH
+                        ? masked.substring(0, MAX_KEY_LENGTH) + MORE
+                        : masked;
         return bounded(
                 PLAIN.matcher(shown).matches()
                         ? path + "." + shown
@@ -48,7 +50,7 @@ public record SourcePosition(int line, int column, String path)
     }
 
     private static String bounded(String path) {
-        return path.length() > LONGEST_PATH ? path.substring(0, LONGEST_PATH) + MORE : path;
+        return path.length() > MAX_PATH_LENGTH ? path.substring(0, MAX_PATH_LENGTH) + MORE : path;
     }
 
     @Override

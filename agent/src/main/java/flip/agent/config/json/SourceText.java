@@ -11,7 +11,7 @@ final class SourceText {
     /** A tab is shown as these blanks. */
     private static final String TAB = "    ";
 
-    private static final int LONGEST_EXCERPT = 120;
+    private static final int MAX_EXCERPT_LENGTH = 120;
 
     private final String name;
     private final String text;
@@ -55,8 +55,10 @@ final class SourceText {
         int end = position.line() < lineStarts.length ? lineStarts[position.line()] : text.length();
         // If the file is one long line, only the part around the position is shown.
         int from =
-                end - start <= LONGEST_EXCERPT ? start : Math.max(start, at - LONGEST_EXCERPT / 2);
-        int to = Math.min(end, from + LONGEST_EXCERPT);
+                end - start <= MAX_EXCERPT_LENGTH
+                        ? start
+                        : Math.max(start, at - MAX_EXCERPT_LENGTH / 2);
+        int to = Math.min(end, from + MAX_EXCERPT_LENGTH);
         return new Problem(
                 severity,
                 name,
