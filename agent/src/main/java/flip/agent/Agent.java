@@ -159,7 +159,7 @@ final class Agent {
 
             keys.load();
             Plugins plugins = Plugins.load(settings.pluginsDir());
-            file.storePrograms(programs.note());
+            file.storePrograms(programs.toLines());
             CompletableFuture<?> warm = CompletableFuture.supplyAsync(runner::warmUp);
             EventLoopGroup group =
                     new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
@@ -177,7 +177,7 @@ final class Agent {
                             broken,
                             catalog -> {
                                 agentShutdown.uses(catalog);
-                                upkeep.wake();
+                                upkeep.scheduleReconcile();
                             });
             warm.join();
             try {
@@ -232,7 +232,7 @@ final class Agent {
                     new RunningNode(settings, file, group, clock, nodeServices)) {
                 agentAdminSource.attach(running, nodeServices.drivers()::reports);
                 desk.upkeep().nodeStarted();
-                agentShutdown.attach(running::tell);
+                agentShutdown.attach(running::submit);
                 if (admin.isEmpty()) {
                     admin = Optional.of(AdminServer.bind(adminSockets(), agentAdminSource));
                     WarmUpCluster.begin();

@@ -101,7 +101,7 @@ final class AgentShutdown {
     synchronized void attach(Consumer<Event> present) {
         node = present;
         if (asked) {
-            tell();
+            notifyNode();
         }
     }
 
@@ -118,7 +118,7 @@ final class AgentShutdown {
         askedAt = nanoTime.getAsLong();
         // The time limit is set first, so the process ends whatever goes wrong after this.
         after(limit.toMillis(), this::tooLate);
-        tell();
+        notifyNode();
     }
 
     private void askedAgain() {
@@ -128,7 +128,7 @@ final class AgentShutdown {
         }
     }
 
-    private void tell() {
+    private void notifyNode() {
         try {
             log.info("asked to leave: everything is handed over, within {} s", limit.toSeconds());
             node.accept(leave);

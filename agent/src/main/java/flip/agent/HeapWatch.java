@@ -47,7 +47,7 @@ final class HeapWatch {
         this.leave = leave;
     }
 
-    void begin() {
+    void start() {
         Threads.create("flip-heap", this::watch).start();
     }
 

@@ -50,7 +50,7 @@ public final class Main {
                                     "SIGHUP does not reload the file: the agent was started with the signal ignored, as by nohup; start it with setsid instead");
                 }
                 HeapWatch heapWatch = heapWatch(config, accepted.settings(), agent);
-                heapWatch.begin();
+                heapWatch.start();
                 return heapWatch.exitCode(agent.run());
             } finally {
                 Logging.stop();

@@ -85,7 +85,7 @@ final class Acceptor {
         self.proposedDowns().asked(view, before.knownView());
         Optional<String> objection = votePolicy.objection(now, view);
         if (objection.isPresent()) {
-            effects.tell(
+            effects.info(
                     "objected to view "
                             + view.epoch()
                             + " in round "

@@ -93,9 +93,9 @@ final class ConfigExchange {
                         ? Optional.of("another change is under way on this server")
                         : whyNot(now, next);
         if (refusal.isPresent()) {
-            tell(next, Outcome.REFUSED, refusal.get(), effects);
+            report(next, Outcome.REFUSED, refusal.get(), effects);
         } else if (base != self.knownView().configVersion().version() || next.version() <= base) {
-            tell(next, Outcome.OVERTAKEN, "", effects);
+            report(next, Outcome.OVERTAKEN, "", effects);
         } else {
             Moment until = now.plus(candidacy().multipliedBy(MAX_ATTEMPTS));
             pending = Optional.of(new Proposal(next, base, until));
@@ -145,11 +145,11 @@ final class ConfigExchange {
     }
 
     private void end(Outcome outcome, String reason, Effects effects) {
-        tell(pending.orElseThrow().configuration(), outcome, reason, effects);
+        report(pending.orElseThrow().configuration(), outcome, reason, effects);
         pending = Optional.empty();
     }
 
-    private static void tell(ClusterConfig of, Outcome outcome, String reason, Effects effects) {
+    private static void report(ClusterConfig of, Outcome outcome, String reason, Effects effects) {
         effects.note(new Notice.ProposalEnded(of.configVersion(), outcome, reason));
     }
 
@@ -160,7 +160,7 @@ final class ConfigExchange {
 
     private void taken(Moment now, Effects effects) {
         self.rememberConfigurations(self.knownView());
-        prober.tell(now, effects); // A quorum must hear which servers have the configuration.
+        prober.announce(now, effects); // A quorum must hear which servers have the configuration.
     }
 
     /** Takes a text that this server asked for. */

@@ -39,7 +39,7 @@ final class Effects {
         effects.add(new Effect.Note(notice));
     }
 
-    void tell(String sentence) {
+    void info(String sentence) {
         note(new Notice.Told(sentence));
     }
 

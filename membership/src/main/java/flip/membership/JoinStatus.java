@@ -38,7 +38,7 @@ final class JoinStatus {
                         : untilFormed(now);
         boolean countsDown = next.endsWith(" ms") && reason.endsWith(" ms");
         if (!next.equals(reason) && !next.isEmpty() && !countsDown) {
-            effects.tell("waiting: " + next);
+            effects.info("waiting: " + next);
         }
         reason = next;
     }

@@ -55,15 +55,15 @@ final class LeaseHolder {
     }
 
     /** Says when the lease began or ended since the last event. */
-    void look(Moment now, Incarnation incarnation, Effects effects) {
+    void reportChange(Moment now, Incarnation incarnation, Effects effects) {
         boolean holds = now.isBefore(until(incarnation));
         if (holds != leased) {
             if (holds) {
-                effects.tell("lease held: enough voters reach this server");
+                effects.info("lease held: enough voters reach this server");
             } else if (isUp(incarnation)) {
                 effects.warn("no lease: too few voters reached");
             } else {
-                effects.tell("no lease: this server is not up in the cluster");
+                effects.info("no lease: this server is not up in the cluster");
             }
         }
         leased = holds;

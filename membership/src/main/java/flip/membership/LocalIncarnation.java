@@ -121,7 +121,7 @@ final class LocalIncarnation {
     }
 
     /** Notes that nobody else can have some data, so that {@code mature} does not count. */
-    void needed() {
+    void skipMaturity() {
         needed = true;
     }
 

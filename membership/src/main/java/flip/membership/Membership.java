@@ -184,7 +184,7 @@ public final class Membership {
                     new Notice.IncarnationStarted(local.incarnation().number(), local.wants()));
             // The exclusions go out before any server hears that this incarnation wants up.
             dispatcher.repeatExclusions(effects);
-            prober.tell(now, effects);
+            prober.announce(now, effects);
             acceptor.answerAgain(now, effects);
         }
     }
@@ -220,14 +220,14 @@ public final class Membership {
     }
 
     /** Notes that this server need not wait for {@code mature}: nobody else can have its data. */
-    public List<Effect> needed(Moment now) {
-        local.needed();
+    public List<Effect> skipMaturity(Moment now) {
+        local.skipMaturity();
         return step(now, effects -> markMature(now, effects));
     }
 
     private void markMature(Moment now, Effects effects) {
         if (local.isMature(now) && local.markMature()) {
-            prober.tell(now, effects);
+            prober.announce(now, effects);
         }
     }
 
@@ -237,7 +237,7 @@ public final class Membership {
         local.leave();
         local.beginRelease();
         effects.add(new Effect.ReleaseAll());
-        prober.tell(now, effects); // The pings tell that this server is about to leave.
+        prober.announce(now, effects); // The pings tell that this server is about to leave.
         return finish(now, effects);
     }
 
@@ -270,7 +270,7 @@ public final class Membership {
         self.members().restartSilence(now);
         effects.warn("the clock jumped ahead: every lease has to be granted again");
         dispatcher.grantSelf(now);
-        prober.tell(now, effects);
+        prober.announce(now, effects);
         return finish(now, effects);
     }
 
@@ -325,7 +325,7 @@ public final class Membership {
     }
 
     /** Tells the other servers of neighbours and clients. */
-    public List<Effect> share(Moment now, String contacts) {
+    public List<Effect> shareContacts(Moment now, String contacts) {
         return step(now, effects -> dispatcher.sendToAll(new Message.Contacts(contacts), effects));
     }
 
@@ -343,7 +343,7 @@ public final class Membership {
     private Effects begin(Moment now) {
         Effects effects = new Effects(self.stateTracker());
         // Only the time since the last event, so that no pause is counted twice.
-        pauseDetector.look(now, Moment.later(wakeAt, lastEventAt), effects);
+        pauseDetector.detect(now, Moment.later(wakeAt, lastEventAt), effects);
         lastEventAt = now;
         return effects;
     }
@@ -355,7 +355,7 @@ public final class Membership {
         clusterSwitch.update(now, effects);
         configExchange.update(now, effects);
         proposer.advance(now, effects);
-        local.leaseHolder().look(now, local.incarnation(), effects);
+        local.leaseHolder().reportChange(now, local.incarnation(), effects);
         if (local.mayDepart(now)) {
             effects.add(new Effect.Depart());
         }

@@ -203,7 +203,7 @@ final class MessageDispatcher {
     private void pingIfNews(Moment now, boolean isNews, Effects effects) {
         if (isNews) {
             grantSelf(now);
-            prober.tell(now, effects);
+            prober.announce(now, effects);
         }
     }
 

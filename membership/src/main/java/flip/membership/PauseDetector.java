@@ -25,7 +25,7 @@ final class PauseDetector {
      *
      * @param due moment at which {@link Membership#tick} was due
      */
-    void look(Moment now, Moment due, Effects effects) {
+    void detect(Moment now, Moment due, Effects effects) {
         Duration late = now.since(due);
         if (late.compareTo(self.timing().gossipInterval()) > 0) {
             self.members().paused(late);

@@ -136,24 +136,24 @@ final class Prober {
      * Pings all voters, because something changed. A voter also pings all other members that are
      * up. If everybody pinged everybody, a view of 25 servers would cost 1,200 messages.
      */
-    void tell(Moment now, Effects effects) {
-        tell(now, self.isVoter() ? this::isVoterOrUp : this::isVoter, effects);
+    void announce(Moment now, Effects effects) {
+        announce(now, self.isVoter() ? this::isVoterOrUp : this::isVoter, effects);
     }
 
     /** Notes whose releases this server waits for, and pings those that are new. */
     void awaits(Moment now, ImmutableSet<ServerId> servers, Effects effects) {
         ImmutableSet<ServerId> before = awaited;
         awaited = servers;
-        tell(now, id -> servers.contains(id) && !before.contains(id), effects);
+        announce(now, id -> servers.contains(id) && !before.contains(id), effects);
     }
 
     /** Pings all voters, and all other members that are up. */
     void tellAll(Moment now, Effects effects) {
-        tell(now, this::isVoterOrUp, effects);
+        announce(now, this::isVoterOrUp, effects);
     }
 
     /** Pings these servers until they have heard what changed. */
-    private void tell(Moment now, Predicate<ServerId> whom, Effects effects) {
+    private void announce(Moment now, Predicate<ServerId> whom, Effects effects) {
         for (Member member : self.members().all()) {
             if (whom.test(member.id())) {
                 ping(now, member, effects);
@@ -245,7 +245,7 @@ final class Prober {
             if (silent && !member.isSuspected()) {
                 effects.note(new Notice.Suspected(member.id(), silence));
             } else if (!silent && member.isSuspected()) {
-                effects.tell(member.id() + " answers again: no longer suspected");
+                effects.info(member.id() + " answers again: no longer suspected");
             }
             member.setSuspected(silent);
         }

@@ -86,13 +86,13 @@ final class ConflictResolver {
         count++;
         boolean owner = leased && rules.has(Rule.LEASE_OUTWEIGHS_RIVAL);
         if (conflict == SystemSpec.Conflict.YIELD && !owner) {
-            tell(now, name, rival, false, "there is no lease here, so it is released");
+            report(now, name, rival, false, "there is no lease here, so it is released");
             return true;
         }
         if (conflict == SystemSpec.Conflict.REPORT) {
-            tell(now, name, rival, true, "nothing is done about it");
+            report(now, name, rival, true, "nothing is done about it");
         } else {
-            tell(now, name, rival, true, "it is announced again");
+            report(now, name, rival, true, "it is announced again");
             actions.add(new Action.Defend(name));
         }
         return false;
@@ -102,7 +102,8 @@ final class ConflictResolver {
      * Reports a conflict, with a pause between equal ones. A rival may go on without end, and under
      * a new name each time.
      */
-    private void tell(Moment now, DatumName name, String rival, boolean stays, String consequence) {
+    private void report(
+            Moment now, DatumName name, String rival, boolean stays, String consequence) {
         // A stranger can claim thousands of addresses a second, so not every claim looks at all
         // notices.
         if (sweepAt.isBefore(now)) {

@@ -106,7 +106,7 @@ public final class Node {
             return;
         }
         lastStep = now;
-        happened(now, event, world);
+        handle(now, event, world);
         int interpreted = 0;
         do {
             while (!effects.isEmpty()) {
@@ -123,7 +123,7 @@ public final class Node {
         }
     }
 
-    private void happened(Moment now, Event event, World world) {
+    private void handle(Moment now, Event event, World world) {
         if (event instanceof Event.Received received) {
             effects.addAll(membership.received(now, received.message()));
         } else if (event instanceof Event.Ticked && !membership.wakeAt().isAfter(now)) {
@@ -133,9 +133,9 @@ public final class Node {
         } else if (event instanceof Event.RunEnded end) {
             reconciler.runEnded(now, end.run(), end.runOutcome());
         } else if (event instanceof Event.Reported reported) {
-            reported.reports().forEach(each -> happened(now, each, world));
+            reported.reports().forEach(each -> handle(now, each, world));
         } else if (event instanceof Event.ContactsFound contacts) {
-            effects.addAll(membership.share(now, contacts.text()));
+            effects.addAll(membership.shareContacts(now, contacts.text()));
         } else if (event instanceof Event.Contested contested) {
             reconciler.contested(now, contested, snapshot(now));
         } else if (event instanceof Event.DriverReady ready) {
@@ -172,7 +172,7 @@ public final class Node {
         try {
             return Optional.of(catalogCache.read(text).configuration());
         } catch (IllegalArgumentException refused) {
-            world.tell(
+            world.publish(
                     new Notice.Warned(
                             "a configuration is refused, nothing changes: "
                                     + refused.getMessage()));
@@ -207,7 +207,7 @@ public final class Node {
         } else if (effect instanceof Effect.Halt halt) {
             end(new NodeExit.Halted(halt.reason()), "halts: " + halt.reason(), world);
         } else if (effect instanceof Effect.Note note) {
-            world.tell(note.notice());
+            world.publish(note.notice());
         }
     }
 
@@ -246,7 +246,7 @@ public final class Node {
                             plan -> {
                                 reconciler.planned(now, plan);
                                 if (plan.needs(self)) {
-                                    effects.addAll(membership.needed(now));
+                                    effects.addAll(membership.skipMaturity(now));
                                 }
                             });
         }
@@ -258,7 +258,7 @@ public final class Node {
             nodeExit = Optional.of(how);
             reconciler.releaseAll(membership.incarnation().number());
             if (!warning.isEmpty()) {
-                world.tell(new Notice.Warned("this server " + warning));
+                world.publish(new Notice.Warned("this server " + warning));
             }
         }
     }
@@ -290,7 +290,7 @@ public final class Node {
             } else if (action instanceof Action.Defend defend) {
                 world.defend(defend.name().system(), defend.name().datum());
             } else if (action instanceof Action.Tell tell) {
-                world.tell(tell.notice());
+                world.publish(tell.notice());
             }
         }
         membership.dataMissing(reconciler.isDataMissing());

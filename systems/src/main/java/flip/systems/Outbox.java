@@ -73,7 +73,7 @@ final class Outbox {
     /** Keeps a message, and warns when messages begin to get lost. */
     void hold(Effect.Send say, World world) {
         if (hold(say)) {
-            world.tell(
+            world.publish(
                     new Notice.Warned(
                             "the disk is slower than the cluster: "
                                     + behind()

@@ -174,7 +174,7 @@ final class Reconciler {
     /** Releases a datum that somebody else put on this host, if it belongs to another server. */
     void found(DatumName name) {
         if (desiredState.isOfAnother(name) && !holdings.isHeld(name)) {
-            tell(new Notice.Warned(name + " belongs to another server: it is released here"));
+            publish(new Notice.Warned(name + " belongs to another server: it is released here"));
             desiredState.plan().configured(name).ifPresent(holdings::sweepForeign);
             trigger.change();
         }
@@ -213,7 +213,7 @@ final class Reconciler {
         return lastWill.ended(driver);
     }
 
-    private void tell(Notice notice) {
+    private void publish(Notice notice) {
         actions.add(new Action.Tell(notice));
     }
 

@@ -63,7 +63,7 @@ final class RunResults {
         boolean failed =
                 result == Holding.RunResult.NOT_ACQUIRED
                         || result == Holding.RunResult.NOT_RELEASED;
-        tell(
+        publish(
                 new Notice.ScriptRan(
                         run.system(),
                         run.datum(),
@@ -104,7 +104,7 @@ final class RunResults {
                 .filter(holding -> holding.state() == HoldingState.ALIVE)
                 .ifPresent(
                         holding -> {
-                            tell(new Notice.Warned(name + " is lost: " + reason));
+                            publish(new Notice.Warned(name + " is lost: " + reason));
                             holdings.release(now, holding);
                             trigger.ended(name);
                         });
@@ -134,7 +134,7 @@ final class RunResults {
                                 .plus(spec.retryDelay())));
         boolean last = count > (spec.supervision().run().isPresent() ? spec.retries() : 1);
         pendingGroups.of(placed.get()).failedWhileHeld(now, count, last);
-        tell(
+        publish(
                 new Notice.Warned(
                         name
                                 + " has failed: "
@@ -148,7 +148,7 @@ final class RunResults {
         trigger.ended(name);
     }
 
-    private void tell(Notice notice) {
+    private void publish(Notice notice) {
         actions.add(new Action.Tell(notice));
     }
 

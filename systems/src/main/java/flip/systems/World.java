@@ -46,7 +46,7 @@ public interface World {
     void takeBack(String driver);
 
     /** Reports a notice to operators and to the checks of the simulator. */
-    void tell(Notice notice);
+    void publish(Notice notice);
 
     /** Tells that the node has ended. It calls nothing more. */
     void ended(NodeExit nodeExit);

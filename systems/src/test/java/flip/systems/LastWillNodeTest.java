@@ -50,7 +50,7 @@ class LastWillNodeTest {
         all.passes(Duration.ofSeconds(5));
     }
 
-    private Header willed() {
+    private Header onLastWill() {
         LastWillMessages last = owner.lastWills.get(owner.lastWills.size() - 1);
         return Objects.requireNonNull(last.messages().get(Given.id("flip"))).header();
     }
@@ -99,9 +99,9 @@ class LastWillNodeTest {
         assertThat(owner.lastWills.get(0).driver()).isEqualTo(DRIVER);
         assertThat(owner.lastWills.get(0).messages())
                 .containsOnlyKeys(Given.id("flip"), Given.id("flip2"));
-        assertThat(willed().incarnation()).isGreaterThan(owner.status().incarnation().number());
-        assertThat(willed().wants()).isEqualTo(Header.Wants.OUT);
-        assertThat(willed().leased()).isFalse();
+        assertThat(onLastWill().incarnation()).isGreaterThan(owner.status().incarnation().number());
+        assertThat(onLastWill().wants()).isEqualTo(Header.Wants.OUT);
+        assertThat(onLastWill().leased()).isFalse();
         assertThat(all.house("flip2").lastWills).as("it holds nothing").isEmpty();
     }
 
@@ -109,7 +109,7 @@ class LastWillNodeTest {
     @Test
     void theIncarnationIsDurableBeforeTheLastWillIsHandedOver() {
         isReady();
-        assertThat(owner.disk.orElseThrow().incarnation()).isEqualTo(willed().incarnation());
+        assertThat(owner.disk.orElseThrow().incarnation()).isEqualTo(onLastWill().incarnation());
 
         owner.diskStalled = true;
         owner.step(new Event.DriverEnded(DRIVER));
@@ -119,20 +119,20 @@ class LastWillNodeTest {
 
         owner.diskRecovers();
         all.until(() -> owner.lastWills.size() > 1);
-        assertThat(owner.disk.orElseThrow().incarnation()).isEqualTo(willed().incarnation());
+        assertThat(owner.disk.orElseThrow().incarnation()).isEqualTo(onLastWill().incarnation());
     }
 
     @Test
     void aRenewedLastWillNamesTheSameIncarnation() {
         isReady();
-        long named = willed().incarnation();
-        long sequenceNumber = willed().sequenceNumber();
+        long named = onLastWill().incarnation();
+        long sequenceNumber = onLastWill().sequenceNumber();
 
         all.passes(LEASE.multipliedBy(40));
 
         assertThat(owner.lastWills).hasSizeBetween(5, 6);
-        assertThat(willed().incarnation()).isEqualTo(named);
-        assertThat(willed().sequenceNumber()).isGreaterThan(sequenceNumber);
+        assertThat(onLastWill().incarnation()).isEqualTo(named);
+        assertThat(onLastWill().sequenceNumber()).isGreaterThan(sequenceNumber);
     }
 
     @Test
@@ -170,7 +170,7 @@ class LastWillNodeTest {
                 Rules.ALL);
         all.until(() -> all.table().equals(ALL_UP));
 
-        assertThat(owner.status().incarnation().number()).isGreaterThan(willed().incarnation());
+        assertThat(owner.status().incarnation().number()).isGreaterThan(onLastWill().incarnation());
     }
 
     /**
@@ -181,7 +181,7 @@ class LastWillNodeTest {
     void aLastWillOfAnEarlierIncarnationChangesNothing() {
         isReady();
         owner.step(new Event.DriverEnded(DRIVER));
-        all.until(() -> owner.status().incarnation().number() > willed().incarnation());
+        all.until(() -> owner.status().incarnation().number() > onLastWill().incarnation());
         all.until(() -> all.table().equals(ALL_UP));
         long before = epoch();
 
@@ -196,7 +196,7 @@ class LastWillNodeTest {
     @Test
     void aServerThatLostItsDriverGoesOnAboveTheLastWill() {
         isReady();
-        long named = willed().incarnation();
+        long named = onLastWill().incarnation();
 
         owner.step(new Event.DriverEnded(DRIVER));
 
@@ -241,7 +241,7 @@ class LastWillNodeTest {
     @Test
     void aLeavingServerUsesTheIncarnationOfItsLastWill() {
         isReady();
-        long named = willed().incarnation();
+        long named = onLastWill().incarnation();
 
         owner.step(new Event.Leave());
         all.until(() -> !owner.nodeExits.isEmpty());

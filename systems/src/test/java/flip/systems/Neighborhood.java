@@ -216,7 +216,7 @@ final class Neighborhood {
         }
 
         @Override
-        public void tell(Notice notice) {
+        public void publish(Notice notice) {
             notices.add(notice);
         }
 

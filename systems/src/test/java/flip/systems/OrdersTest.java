@@ -49,17 +49,17 @@ class OrdersTest {
 
     private void change(UnaryOperator<Draft> change) {
         Draft draft = new Draft(inForce, all.house("c").node().view());
-        inForce = change.apply(draft).finish("root@c", "a change");
+        inForce = change.apply(draft).build("root@c", "a change");
         all.house("c").proposes(inForce.configuration().text());
         all.passes(A_WHILE);
     }
 
     private void give(Kind kind, String server, String system, String group) {
-        change(draft -> draft.give(order(kind, server, system, group)));
+        change(draft -> draft.add(order(kind, server, system, group)));
     }
 
     private void endOrders() {
-        change(draft -> draft.end(order -> true));
+        change(draft -> draft.removeIf(order -> true));
     }
 
     private void crash(String server) {
@@ -128,7 +128,7 @@ class OrdersTest {
         crash("a");
         assertThat(IDS).allMatch(id -> all.house(id).runs.isEmpty());
 
-        change(draft -> draft.end(order -> order.kind() == Kind.PAUSE));
+        change(draft -> draft.removeIf(order -> order.kind() == Kind.PAUSE));
         assertThat(all.table()).hasSize(2).contains("y c");
     }
 

@@ -98,21 +98,21 @@ public final class AddressWatch implements AutoCloseable {
     }
 
     private void change(Runnable verb) {
-        supervisor.tell(protocol -> verb.run());
+        supervisor.update(protocol -> verb.run());
     }
 
     /** Names who is told of rivals, and of addresses that are gone. It must not block. */
-    public void tells(Consumer<Event> listener) {
+    public void setEventListener(Consumer<Event> listener) {
         change(() -> node = listener);
     }
 
     /** Names who is told when an interface of this host may have changed. It must not block. */
-    public void tellsOfLinks(Runnable listener) {
+    public void setLinkListener(Runnable listener) {
         change(() -> linksChange = listener);
     }
 
     /** Says whether the watch should run. */
-    public void want(boolean it) {
+    public void setWanted(boolean it) {
         change(
                 () -> {
                     wanted = it;
@@ -127,7 +127,7 @@ public final class AddressWatch implements AutoCloseable {
         change(
                 () -> {
                     watched.put(name, line);
-                    tell(line);
+                    send(line);
                 });
     }
 
@@ -135,7 +135,7 @@ public final class AddressWatch implements AutoCloseable {
      * Asks whether another host has an address that is not held here. The answer is the hardware
      * address of that host. It is empty if there is none, and when nobody can be asked.
      */
-    public void ask(
+    public void probe(
             String system, String datum, String configJson, Consumer<Optional<String>> answer) {
         String name = name(system, datum);
         String line = "ask " + name + " " + configJson;
@@ -146,7 +146,7 @@ public final class AddressWatch implements AutoCloseable {
                         return;
                     }
                     questions.put(name, new Question(line, System.nanoTime(), answer));
-                    tell(line);
+                    send(line);
                 });
     }
 
@@ -156,7 +156,7 @@ public final class AddressWatch implements AutoCloseable {
         change(
                 () -> {
                     if (watched.remove(name) != null) {
-                        tell("unwatch " + name);
+                        send("unwatch " + name);
                     }
                 });
     }
@@ -171,7 +171,7 @@ public final class AddressWatch implements AutoCloseable {
                 () -> {
                     if (!line.equals(neighbours)) {
                         neighbours = line;
-                        tell(line);
+                        send(line);
                     }
                 });
     }
@@ -180,18 +180,18 @@ public final class AddressWatch implements AutoCloseable {
     public void contacts(String text) {
         if (text.matches(DriverMessage.CONTACTS)) {
             log.debug("another server knows {}", text);
-            change(() -> tell("contacts " + text));
+            change(() -> send("contacts " + text));
         }
     }
 
     /** Announces an address at once. */
     public void defend(String system, String datum) {
-        change(() -> tell("defend " + name(system, datum)));
+        change(() -> send("defend " + name(system, datum)));
     }
 
     /** Announces all addresses, one after the other. */
     public void announceAll() {
-        change(() -> tell("announce"));
+        change(() -> send("announce"));
     }
 
     /** Allows announcements for so long: no longer than this server surely owns its data. */
@@ -203,7 +203,7 @@ public final class AddressWatch implements AutoCloseable {
                     leaseUntilNanos = Optional.of(now + length.toNanos());
                     tellLease(now);
                     if (isBack) {
-                        tell("announce");
+                        send("announce");
                     }
                 });
     }
@@ -213,7 +213,7 @@ public final class AddressWatch implements AutoCloseable {
         long leftMillis = (leaseUntilNanos.orElse(nowNanos) - nowNanos) / 1_000_000;
         if (isLeaseAsked && leftMillis > 0) {
             isLeaseAsked = false;
-            tell("renew " + leftMillis);
+            send("renew " + leftMillis);
         }
     }
 
@@ -223,21 +223,21 @@ public final class AddressWatch implements AutoCloseable {
     }
 
     /** Returns why the watch does not run although it should. Empty when it runs. */
-    public Optional<String> trouble() {
-        return supervisor.ask(protocol -> trouble);
+    public Optional<String> problem() {
+        return supervisor.query(protocol -> trouble);
     }
 
     @Override
     public void close() {
         supervisor.close(protocol -> wanted = false);
-        threads.end();
+        threads.shutdown();
     }
 
     private static String name(String system, String datum) {
         return DriverMessage.encoded(system) + " " + DriverMessage.encoded(datum);
     }
 
-    private void tell(String line) {
+    private void send(String line) {
         if (ready) {
             orders.add(new ResidentProgram.Order.Tell(line));
         }
@@ -264,12 +264,12 @@ public final class AddressWatch implements AutoCloseable {
     /** What the supervisor has to know of the process. */
     private final class Protocol implements ResidentProgram {
         @Override
-        public Need need() {
+        public Need demand() {
             return wanted ? Need.RUN : Need.NONE;
         }
 
         @Override
-        public void greeted(String words, long nowNanos) {
+        public void onHello(String words, long nowNanos) {
             ready = true;
             orders.add(new Order.Ready());
             trouble.ifPresent(
@@ -281,14 +281,14 @@ public final class AddressWatch implements AutoCloseable {
             tellLease(nowNanos);
             linksChange.run(); // Nobody saw what happened before.
             if (!neighbours.equals(NO_NEIGHBOURS)) {
-                tell(neighbours);
+                send(neighbours);
             }
-            watched.values().forEach(AddressWatch.this::tell);
-            questions.values().forEach(question -> tell(question.line()));
+            watched.values().forEach(AddressWatch.this::send);
+            questions.values().forEach(question -> send(question.line()));
         }
 
         @Override
-        public boolean heard(DriverMessage message, long nowNanos) {
+        public boolean onMessage(DriverMessage message, long nowNanos) {
             misses = 0;
             if (message instanceof DriverMessage.Rival rival) {
                 node.accept(new Event.Contested(rival.system(), rival.datum(), rival.hardware()));
@@ -332,7 +332,7 @@ public final class AddressWatch implements AutoCloseable {
                 if (ready && misses++ == MAX_SILENT_POLLS) {
                     orders.add(new Order.Replace("does not answer", true));
                 }
-                tell("echo");
+                send("echo");
                 giveUp(nowNanos - answerTimeout.toNanos());
             }
             List<Order> due = List.copyOf(orders);
@@ -346,7 +346,7 @@ public final class AddressWatch implements AutoCloseable {
         }
 
         @Override
-        public void gone(String reason) {
+        public void onExit(String reason) {
             ready = false;
             giveUp(System.nanoTime());
             if (wanted) {

@@ -137,7 +137,7 @@ public final class HostLook implements AutoCloseable {
     }
 
     /** Begins to look. Whoever gets the results must be ready for them. */
-    public void begin(BooleanSupplier watchRuns) {
+    public void start(BooleanSupplier watchRuns) {
         isWatched = watchRuns;
         lookAfter(Duration.ZERO);
     }
@@ -156,7 +156,7 @@ public final class HostLook implements AutoCloseable {
     }
 
     /** Looks once, at the start. */
-    public static Found now(Catalog catalog, ServerId self, InetAddress own) {
+    public static Found scanOnce(Catalog catalog, ServerId self, InetAddress own) {
         try {
             return new Found(
                     ImmutableSet.of(),
@@ -178,11 +178,11 @@ public final class HostLook implements AutoCloseable {
     /** Takes a new catalog, and looks soon: this host may have one of its addresses already. */
     public void use(Catalog inForce) {
         catalog = inForce;
-        soon();
+        scheduleScan();
     }
 
     /** Sentences about the addresses and scripts of this host. */
-    public List<String> troubles() {
+    public List<String> problems() {
         changed();
         return ImmutableList.<String>builder().addAll(problems).addAll(toolProblems).build();
     }
@@ -191,7 +191,7 @@ public final class HostLook implements AutoCloseable {
      * Looks soon, because something has failed or changed here. Not at once: two failures in a row
      * would take a driver that restarts for one that does not start.
      */
-    public synchronized void soon() {
+    public synchronized void scheduleScan() {
         changed();
         if (!soon) {
             soon = true;
@@ -207,7 +207,7 @@ public final class HostLook implements AutoCloseable {
     private void lookAtCarriers() {
         linksChanged.set(false);
         if (!connected.equals(connected(interfaces))) {
-            look();
+            scan();
         }
     }
 
@@ -225,10 +225,10 @@ public final class HostLook implements AutoCloseable {
                 return;
             }
         }
-        look();
+        scan();
     }
 
-    private void look() {
+    private void scan() {
         synchronized (this) {
             soon = false;
         }

@@ -45,7 +45,7 @@ public final class NewAddresses {
     }
 
     /** Looks which addresses are held by now. */
-    public void look() {
+    public void refresh() {
         if (!names.isEmpty()) {
             names.removeAll(held.apply(names));
         }
@@ -56,12 +56,12 @@ public final class NewAddresses {
      *
      * @param answer gets the hardware address of another machine that has it, if there is one
      */
-    public boolean ask(Run run, Consumer<Optional<String>> answer) {
+    public boolean probe(Run run, Consumer<Optional<String>> answer) {
         if (run.verb() != Verb.ALIVE || !names.contains(new DatumName(run.system(), run.datum()))) {
             return false;
         }
 
-        watch.ask(run.system(), run.datum(), run.configJson(), answer);
+        watch.probe(run.system(), run.datum(), run.configJson(), answer);
         return true;
     }
 

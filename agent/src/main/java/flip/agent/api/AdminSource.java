@@ -48,7 +48,7 @@ public interface AdminSource {
     /**
      * Carries out a command, without making the caller wait. It may fail with {@link OrderFailed}.
      */
-    CompletableFuture<OrderAnswer> order(OrderRequest request);
+    CompletableFuture<OrderAnswer> execute(OrderRequest request);
 
     /** Asks all servers for the ids of their keys, without making the caller wait. */
     CompletableFuture<KeyReport> keys();

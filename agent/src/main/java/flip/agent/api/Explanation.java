@@ -127,8 +127,8 @@ public record Explanation(
         }
 
         private String obstacle(ServerId server) {
-            if (group.bar(server).isPresent()) {
-                return ConfigReport.sentence(group.bar(server).get())
+            if (group.blockingConstraint(server).isPresent()) {
+                return ConfigReport.sentence(group.blockingConstraint(server).get())
                         .substring((server + " is ").length());
             }
             String detail =
@@ -203,7 +203,7 @@ public record Explanation(
         }
 
         private String condition(ServerId server) {
-            Optional<Order> bar = group.bar(server);
+            Optional<Order> bar = group.blockingConstraint(server);
             if (bar.isPresent()) {
                 String verb = bar.get().kind() == Order.Kind.DRAIN ? "undrain" : "unban";
                 return "after `"

@@ -48,7 +48,7 @@ final class DumpCommand implements Callable<Integer> {
     public Integer call() throws CommandFailed {
         AdminClient.Answer answer = client.get("/v1/debug/dump");
         if (!answer.isOk()) {
-            throw new CommandFailed(ExitCode.FAILED, answer.complaint());
+            throw new CommandFailed(ExitCode.FAILED, answer.errorMessage());
         }
         Path file = output.orElseGet(DumpCommand::named);
         try (OutputStream out = PrivateFile.create(file)) {

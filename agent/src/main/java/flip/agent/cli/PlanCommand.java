@@ -138,7 +138,7 @@ final class PlanCommand implements Callable<Integer> {
     private PlanPreview.Answer asked(String path) throws CommandFailed {
         AdminClient.Answer answer = client.get(path);
         if (!answer.isOk()) {
-            throw new CommandFailed(ExitCode.FAILED, answer.complaint());
+            throw new CommandFailed(ExitCode.FAILED, answer.errorMessage());
         }
         return answer.as(PlanPreview.Answer::fromJson);
     }

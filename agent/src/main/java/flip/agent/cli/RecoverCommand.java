@@ -84,7 +84,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
         AdminClient.Answer said = client.post(PATH, new Gson().toJson(Map.of("lost", lost)));
         if (!said.isTaken()) {
-            throw new CommandFailed(ExitCode.FAILED, "refused: " + said.complaint());
+            throw new CommandFailed(ExitCode.FAILED, "refused: " + said.errorMessage());
         }
         await(before);
         return 0;

@@ -126,7 +126,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                         "this version does not support \"" + key + "\"",
                         "Remove it.");
             } else {
-                problems.useless(
+                problems.ineffective(
                         member.position(),
                         ProblemText.quoted(key) + " is not a key of " + of,
                         ProblemText.didYouMean(

@@ -96,7 +96,7 @@ final class SupervisionReader {
     private Program fence(boolean fencesItself) {
         if (fields.has("fence") && fencesItself) {
             fields.problems()
-                    .useless(
+                    .ineffective(
                             fields.place("fence"),
                             "a server with a kernel lease needs no fence",
                             "Remove one of them.");

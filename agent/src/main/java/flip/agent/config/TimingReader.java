@@ -58,7 +58,7 @@ final class TimingReader {
         try {
             return Optional.of(new Timing(interval, timeout, guard, mature, pings));
         } catch (IllegalArgumentException e) {
-            tell(String.valueOf(e.getMessage()), file);
+            report(String.valueOf(e.getMessage()), file);
         }
         // Sets a valid value, to find further errors.
         if (interval.compareTo(MIN_INTERVAL) < 0) {
@@ -70,7 +70,7 @@ final class TimingReader {
     }
 
     /** Reports an error. Each of these sentences begins with the key that it is about. */
-    private static void tell(String sentence, JsonFields file) {
+    private static void report(String sentence, JsonFields file) {
         String key = sentence.substring(0, Math.max(0, sentence.indexOf(' ')));
         if (file.has(key)) {
             file.refuse(

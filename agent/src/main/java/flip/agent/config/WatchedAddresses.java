@@ -31,7 +31,8 @@ public final class WatchedAddresses {
     private WatchedAddresses() {}
 
     /** Tells whether a datum is such an address. */
-    public static boolean is(SystemSpec.Kind kind, String datum, Map<String, String> environment) {
+    public static boolean isWatched(
+            SystemSpec.Kind kind, String datum, Map<String, String> environment) {
         @Nullable String place = environment.get(INTERFACE);
         return kind != SystemSpec.Kind.REPLICATE
                 && place != null
@@ -63,7 +64,7 @@ public final class WatchedAddresses {
         for (SystemSpec spec : catalog.systems().values()) {
             boolean ours = spec.servers().contains(self);
             for (Datum datum : data(spec)) {
-                if (isByTool(spec) && is(spec, datum)) {
+                if (isBuiltIn(spec) && isWatched(spec, datum)) {
                     String place = String.valueOf(datum.environment().get(INTERFACE));
                     InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());
@@ -76,7 +77,7 @@ public final class WatchedAddresses {
     }
 
     /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
-    public static boolean isByTool(SystemSpec spec) {
+    public static boolean isBuiltIn(SystemSpec spec) {
         return AddressSystems.isTool(spec.tool().name(Verb.ALIVE));
     }
 
@@ -87,7 +88,7 @@ public final class WatchedAddresses {
                 .flatMap(
                         spec ->
                                 data(spec).stream()
-                                        .filter(datum -> is(spec, datum))
+                                        .filter(datum -> isWatched(spec, datum))
                                         .map(datum -> new DatumName(spec.name(), datum.id())))
                 .collect(ImmutableSet.toImmutableSet());
     }
@@ -104,7 +105,7 @@ public final class WatchedAddresses {
     /** Such addresses among the data of a system. */
     public static ImmutableSet<InetAddress> of(SystemSpec spec) {
         return data(spec).stream()
-                .filter(datum -> is(spec, datum))
+                .filter(datum -> isWatched(spec, datum))
                 .map(WatchedAddresses::address)
                 .collect(ImmutableSet.toImmutableSet());
     }
@@ -121,7 +122,7 @@ public final class WatchedAddresses {
         Set<String> interfaces = new TreeSet<>();
         for (SystemSpec spec : catalog.systems().values()) {
             for (Datum datum : data(spec)) {
-                if (datum.configJson().contains("\"arp-cache\"") && is(spec, datum)) {
+                if (datum.configJson().contains("\"arp-cache\"") && isWatched(spec, datum)) {
                     interfaces.add(String.valueOf(datum.environment().get(INTERFACE)));
                 }
             }
@@ -133,16 +134,16 @@ public final class WatchedAddresses {
     public static boolean isAnyOf(Catalog catalog, ServerId self) {
         return catalog.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self))
-                .anyMatch(spec -> data(spec).stream().anyMatch(datum -> is(spec, datum)));
+                .anyMatch(spec -> data(spec).stream().anyMatch(datum -> isWatched(spec, datum)));
     }
 
     /** Tells whether all data of a system are such addresses. */
     static boolean isAll(SystemSpec spec) {
-        return data(spec).stream().allMatch(datum -> is(spec, datum));
+        return data(spec).stream().allMatch(datum -> isWatched(spec, datum));
     }
 
-    private static boolean is(SystemSpec spec, Datum datum) {
-        return is(spec.kind(), datum.id(), datum.environment());
+    private static boolean isWatched(SystemSpec spec, Datum datum) {
+        return isWatched(spec.kind(), datum.id(), datum.environment());
     }
 
     private static List<Datum> data(SystemSpec spec) {

@@ -70,12 +70,12 @@ public final class AgentAdminSource implements AdminSource {
     public void attach(RunningNode present, Supplier<Map<String, DriverStatus>> states) {
         drivers = states;
         link.attach(present);
-        desk.upkeep().wake();
+        desk.upkeep().scheduleReconcile();
     }
 
     @Override
     public StatusReport status() {
-        return link.ask(this::report).get();
+        return link.query(this::report).get();
     }
 
     /**
@@ -88,9 +88,9 @@ public final class AgentAdminSource implements AdminSource {
         Map<String, DriverReport> known =
                 Maps.transformValues(drivers.get(), AgentAdminSource::toReport);
         Map<String, Long> counts = counts(present);
-        Optional<String> diskTrouble = present.node().disk().trouble();
+        Optional<String> diskTrouble = present.node().disk().problem();
         List<String> troubles =
-                Stream.concat(present.hostTroubles().stream(), reload.get().stream()).toList();
+                Stream.concat(present.hostProblems().stream(), reload.get().stream()).toList();
         List<String> all =
                 Stream.of(warnings, present.warnings(), desk.upkeep().warnings())
                         .flatMap(List::stream)
@@ -116,7 +116,7 @@ public final class AgentAdminSource implements AdminSource {
 
     @Override
     public String plan(List<String> down, List<String> up) {
-        return link.<Supplier<String>>ask(
+        return link.<Supplier<String>>query(
                         present -> {
                             View view = present.node().view();
                             Catalog catalog = present.node().catalog();
@@ -149,8 +149,8 @@ public final class AgentAdminSource implements AdminSource {
     }
 
     @Override
-    public CompletableFuture<OrderAnswer> order(OrderRequest request) {
-        return desk.order(request);
+    public CompletableFuture<OrderAnswer> execute(OrderRequest request) {
+        return desk.execute(request);
     }
 
     @Override
@@ -160,7 +160,7 @@ public final class AgentAdminSource implements AdminSource {
 
     @Override
     public byte[] dump() {
-        return link.ask(present -> dumped()); // Between two steps.
+        return link.query(present -> dumped()); // Between two steps.
     }
 
     private byte[] dumped() {
@@ -179,21 +179,21 @@ public final class AgentAdminSource implements AdminSource {
                 lost.stream()
                         .map(ServerId::new)
                         .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
-        return link.ask(
+        return link.query(
                 present -> {
                     Optional<String> refusal = present.node().node().whyNotRecover(ids);
                     if (refusal.isPresent()) {
                         return RecoveryReport.refused(refusal.get());
                     }
                     // In a task of its own: an error in a step must stop the agent.
-                    present.node().execute(() -> present.node().happened(new Event.Recover(ids)));
+                    present.node().execute(() -> present.node().dispatch(new Event.Recover(ids)));
                     return RecoveryReport.of("the order was taken", present.node().status());
                 });
     }
 
     @Override
     public RecoveryReport recovery() {
-        return link.ask(
+        return link.query(
                 present ->
                         RecoveryReport.of(
                                 present.node().node().recovery(), present.node().status()));

@@ -18,6 +18,6 @@ record Change(Draft draft, String summary, String undo, String hint, List<String
     }
 
     boolean isEmpty() {
-        return differences.isEmpty() && !draft.hasOtherOrdersOrKeys();
+        return differences.isEmpty() && !draft.hasOtherConstraintsOrKeys();
     }
 }

@@ -126,7 +126,7 @@ final class Changes {
                         id + " is removed",
                         host.undoByFile(agreed.revision()),
                         "Stop its agent, if that runs");
-        draft.requireSuccessors(draft.finish(author, change.summary()));
+        draft.requireSuccessors(draft.build(author, change.summary()));
         return change;
     }
 
@@ -198,7 +198,7 @@ final class Changes {
     private Change drain() {
         request.takes(SERVER, FOR, REASON);
         String id = request.text(SERVER);
-        draft.end(
+        draft.removeIf(
                 it -> it.server().equals(id) && it.note().reason().equals(OrderRequest.DRAIN_STEP));
         return give(Kind.DRAIN, id, "", "", flip("undrain", id));
     }
@@ -206,7 +206,7 @@ final class Changes {
     private Change undrain() {
         request.takes(SERVER);
         String id = server();
-        draft.end(
+        draft.removeIf(
                 it ->
                         it.server().equals(id)
                                 && (it.kind() == Kind.DRAIN
@@ -257,7 +257,7 @@ final class Changes {
                 agreed.catalog().revision().orders().stream()
                         .filter(it -> it.kind() == Kind.MOVE && it.concerns(system, group))
                         .findFirst();
-        move.ifPresent(it -> draft.end(it::equals));
+        move.ifPresent(it -> draft.removeIf(it::equals));
         return new Change(
                 draft,
                 move.isPresent()
@@ -297,7 +297,7 @@ final class Changes {
                             + flip("unban", id, system)
                             + "` ends that");
         }
-        draft.end(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));
+        draft.removeIf(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));
         return new Change(
                 draft,
                 id + " is not banned from " + system + (group.isEmpty() ? "" : "/" + group),
@@ -314,7 +314,7 @@ final class Changes {
     private Change resume() {
         request.takes();
         return new Change(
-                draft.end(it -> it.kind() == Kind.PAUSE), "flip is not paused", flip("pause"));
+                draft.removeIf(it -> it.kind() == Kind.PAUSE), "flip is not paused", flip("pause"));
     }
 
     private Change give(Kind kind, String server, String system, String group, String undo) {
@@ -328,7 +328,7 @@ final class Changes {
                 order.sentence()
                         + length.map(it -> " for " + it).orElse("")
                         + (reason.isEmpty() ? "" : " (" + reason + ")");
-        return new Change(draft.give(order), summary, undo);
+        return new Change(draft.add(order), summary, undo);
     }
 
     private static Duration duration(String written) {

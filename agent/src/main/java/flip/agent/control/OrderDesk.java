@@ -86,7 +86,7 @@ public final class OrderDesk {
 
     public ConfigReport config() {
         Agreed agreed = proposals.agreed();
-        upkeep.wake();
+        upkeep.scheduleReconcile();
         Catalog catalog = agreed.catalog();
         return new ConfigReport(
                 agreed.revision(),
@@ -106,7 +106,7 @@ public final class OrderDesk {
         return later(() -> keys.report(proposals.agreed()));
     }
 
-    public CompletableFuture<OrderAnswer> order(OrderRequest request) {
+    public CompletableFuture<OrderAnswer> execute(OrderRequest request) {
         return later(() -> carryOut(request));
     }
 
@@ -116,7 +116,7 @@ public final class OrderDesk {
                     OrderFailed.REFUSED,
                     MAX_CONCURRENT + " commands are under way on this server: try again");
         }
-        return Threads.later(work).whenComplete((result, fault) -> places.release());
+        return Threads.supplyAsync(work).whenComplete((result, fault) -> places.release());
     }
 
     private OrderAnswer carryOut(OrderRequest request) {
@@ -131,7 +131,7 @@ public final class OrderDesk {
         if (change.isEmpty()) {
             return unchanged(request, agreed, change);
         }
-        Catalog next = change.draft().finish(author, TextSanitizer.printable(change.summary()));
+        Catalog next = change.draft().build(author, TextSanitizer.printable(change.summary()));
         proposals.requireAgreeable(next);
         List<Move> moves = change.draft().moves(next);
         List<OrderAnswer.Moved> moved = moved(moves, next);

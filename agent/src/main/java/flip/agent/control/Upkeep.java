@@ -82,9 +82,9 @@ public final class Upkeep implements AutoCloseable {
     }
 
     /** Looks soon, because another document may be in force. This never waits. */
-    public void wake() {
+    public void scheduleReconcile() {
         if (isWoken.compareAndSet(false, true)) {
-            executor.execute(this::look);
+            executor.execute(this::reconcile);
         }
     }
 
@@ -92,7 +92,7 @@ public final class Upkeep implements AutoCloseable {
     public void reload(Catalog file) {
         latest = file;
         waiting.set(new Read(file, false));
-        wake();
+        scheduleReconcile();
     }
 
     /**
@@ -106,7 +106,7 @@ public final class Upkeep implements AutoCloseable {
     /** Takes the latest file again, for a node that may be in another cluster. This never waits. */
     public void nodeStarted() {
         waiting.set(new Read(latest, true));
-        wake();
+        scheduleReconcile();
     }
 
     /** Problems for the status. */
@@ -121,7 +121,7 @@ public final class Upkeep implements AutoCloseable {
         return keys.warning().stream().toList();
     }
 
-    private void look() {
+    private void reconcile() {
         isWoken.set(false);
         next.cancel(false);
         Optional<Duration> pause = Optional.of(RETRY_DELAY);
@@ -130,7 +130,7 @@ public final class Upkeep implements AutoCloseable {
             if (agreed.isEmpty()) {
                 postpone();
             }
-            pause = agreed.flatMap(this::look);
+            pause = agreed.flatMap(this::reconcile);
         } catch (IllegalStateException e) {
             log.debug("the node is asked again: {}", e.getMessage());
         } catch (RuntimeException e) {
@@ -138,7 +138,10 @@ public final class Upkeep implements AutoCloseable {
             pause = Optional.of(PERIOD);
         }
         pause.ifPresent(
-                it -> next = executor.schedule(() -> look(), it.toMillis(), TimeUnit.MILLISECONDS));
+                it ->
+                        next =
+                                executor.schedule(
+                                        () -> reconcile(), it.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Answers a reload while this server is in no cluster. The file then waits, as at a start. */
@@ -159,7 +162,7 @@ public final class Upkeep implements AutoCloseable {
     }
 
     /** Does what is due. Returns the pause until the next look; empty if nothing is left. */
-    private Optional<Duration> look(Agreed agreed) {
+    private Optional<Duration> reconcile(Agreed agreed) {
         Read read = waiting.get();
         if (read != null && take(read, agreed)) {
             waiting.compareAndSet(read, null);
@@ -208,7 +211,7 @@ public final class Upkeep implements AutoCloseable {
                     agreed,
                     new Draft(agreed.catalog(), agreed.view())
                             .configure(file)
-                            .finish(
+                            .build(
                                     "the agent of " + host.self(),
                                     TextSanitizer.printable(summary)));
             ownFile.remember(Document.filePart(file.configuration().text()));
@@ -272,8 +275,8 @@ public final class Upkeep implements AutoCloseable {
             proposals.propose(
                     agreed,
                     new Draft(agreed.catalog(), agreed.view())
-                            .end(over::contains)
-                            .finish("the agent of " + host.self(), summary));
+                            .removeIf(over::contains)
+                            .build("the agent of " + host.self(), summary));
         } catch (OrderFailed e) {
             log.debug("an order is ended later: {}", e.getMessage());
         }

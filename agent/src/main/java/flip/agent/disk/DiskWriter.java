@@ -120,7 +120,7 @@ public final class DiskWriter implements AutoCloseable {
     }
 
     /** Reason why the disk does not take the latest state; empty when all is well. */
-    public synchronized Optional<String> trouble() {
+    public synchronized Optional<String> problem() {
         if (!failure.isEmpty()) {
             return Optional.of(failure);
         }

@@ -38,7 +38,9 @@ final class Driver implements ResidentProgram {
     private final DriverLeases leases = new DriverLeases();
     private final DriverLastWill will;
 
-    /** Whether a configuration names this driver. Empty until the first call of {@link #want}. */
+    /**
+     * Whether a configuration names this driver. Empty until the first call of {@link #setWanted}.
+     */
     private Optional<Boolean> wanted = Optional.empty();
 
     private Duration answerLimit;
@@ -72,7 +74,7 @@ final class Driver implements ResidentProgram {
                 new DriverLastWill(
                         name,
                         replyTimeout,
-                        request -> tell(requests.send(request, System.nanoTime())),
+                        request -> sendLine(requests.send(request, System.nanoTime())),
                         fault -> orders.add(new Order.Replace(fault, false)));
     }
 
@@ -87,7 +89,7 @@ final class Driver implements ResidentProgram {
     }
 
     /** Says whether the driver should run while it has no requests, and how fast it answers. */
-    void want(boolean it, Duration limit) {
+    void setWanted(boolean it, Duration limit) {
         wanted = Optional.of(it);
         answerLimit = limit;
     }
@@ -95,7 +97,7 @@ final class Driver implements ResidentProgram {
     /** Tells the guard to this process, and to each later one. */
     void guard(Duration guard) {
         guardLine = Optional.of("guard " + guard.toMillis());
-        guardLine.filter(line -> ready).ifPresent(this::tell);
+        guardLine.filter(line -> ready).ifPresent(this::sendLine);
     }
 
     /** Requests a run, as {@link DriverRegistry#run} says. */
@@ -124,7 +126,7 @@ final class Driver implements ResidentProgram {
      * that no process wakes up just for that.
      */
     void renew(String system, long untilNanos, long nowNanos) {
-        leases.renewed(system, untilNanos).filter(line -> ready).ifPresent(this::tell);
+        leases.renewed(system, untilNanos).filter(line -> ready).ifPresent(this::sendLine);
         leaseEndNanos = untilNanos;
         nextClockNanos = nextClockNanos.map(at -> nowNanos);
     }
@@ -139,7 +141,7 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
-    public Need need() {
+    public Need demand() {
         if (requests.isAnyUrgentWaiting()) {
             return Need.RUN_NOW;
         }
@@ -151,7 +153,7 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
-    public void greeted(String words, long nowNanos) {
+    public void onHello(String words, long nowNanos) {
         leases.begin();
         will.begins(words);
         askForClock(AnswerLimit.prompt(replyTimeout, false, nowNanos), nowNanos);
@@ -161,10 +163,10 @@ final class Driver implements ResidentProgram {
         nextClockNanos = Optional.empty();
         DriverRequest request = DriverRequest.of("clock", this::clockTold);
         requests.limit(request, limit);
-        tell(requests.send(request, nowNanos));
+        sendLine(requests.send(request, nowNanos));
     }
 
-    private void tell(String line) {
+    private void sendLine(String line) {
         orders.add(new Order.Tell(line));
     }
 
@@ -184,8 +186,9 @@ final class Driver implements ResidentProgram {
             ready = true;
             wasReady = true;
             orders.add(new Order.Ready());
-            guardLine.ifPresent(this::tell);
-            leases.all(now).forEach(this::tell); // A renewal comes before the alive that needs it.
+            guardLine.ifPresent(this::sendLine);
+            leases.all(now)
+                    .forEach(this::sendLine); // A renewal comes before the alive that needs it.
             will.ready();
         }
     }
@@ -198,7 +201,7 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
-    public boolean heard(DriverMessage message, long nowNanos) {
+    public boolean onMessage(DriverMessage message, long nowNanos) {
         if (message instanceof DriverMessage.Finished job) {
             log.info(
                     "{}/{} is not started again: {}",
@@ -215,7 +218,7 @@ final class Driver implements ResidentProgram {
         }
         return message instanceof DriverMessage.Answer answer
                 ? requests.answered(answer)
-                : held.said(message);
+                : held.handle(message);
     }
 
     @Override
@@ -241,7 +244,7 @@ final class Driver implements ResidentProgram {
             // ended.
             request.refuseUnleased("driver %s is another process by now".formatted(name));
         } else if (leases.allow(request, nowNanos)) {
-            tell(requests.send(request, nowNanos));
+            sendLine(requests.send(request, nowNanos));
         } else {
             request.refuseUnleased("driver %s is not asked: %s".formatted(name, DriverLeases.NONE));
         }
@@ -254,7 +257,7 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
-    public void gone(String reason) {
+    public void onExit(String reason) {
         if (wanted.orElse(false) || !requests.isIdle() || !held.isEmpty()) {
             log.error("{}", reason);
         }

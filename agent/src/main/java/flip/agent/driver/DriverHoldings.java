@@ -44,7 +44,7 @@ final class DriverHoldings {
     }
 
     /** Takes a message about held data. Returns false if the message is about something else. */
-    boolean said(DriverMessage driverMessage) {
+    boolean handle(DriverMessage driverMessage) {
         if (driverMessage instanceof DriverMessage.Released released) {
             systemLost(released.system());
         } else if (driverMessage instanceof DriverMessage.Unreleased unreleased) {

@@ -108,7 +108,7 @@ final class DriverLastWill {
     }
 
     /** Notes that the node has processed the end of one process. */
-    void endTakenIn() {
+    void acknowledgeExit() {
         endsNotTakenIn = Math.max(0, endsNotTakenIn - 1);
     }
 

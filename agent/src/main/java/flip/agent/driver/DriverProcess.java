@@ -59,10 +59,10 @@ public final class DriverProcess {
 
     /** Takes the events of a process, on threads of its own. */
     interface Listener {
-        void said(DriverProcess from, String line);
+        void onLine(DriverProcess from, String line);
 
         /** Called for a line on standard error. */
-        void complained(String line);
+        void onErrorLine(String line);
 
         void ended(DriverProcess which, int exitCode);
     }
@@ -112,7 +112,7 @@ public final class DriverProcess {
     }
 
     /** Takes a line for {@link #flush}. Returns false if the process has not read for long. */
-    boolean tell(String line) {
+    boolean send(String line) {
         return unwritten.offer(line + "\n");
     }
 
@@ -171,7 +171,7 @@ public final class DriverProcess {
     }
 
     private void readAnswers(Listener listener) {
-        read(process.getInputStream(), MAX_LINE_BYTES, line -> listener.said(this, line));
+        read(process.getInputStream(), MAX_LINE_BYTES, line -> listener.onLine(this, line));
         closeInput(); // Who says nothing any more is asked for nothing any more.
         try {
             if (!awaitEnd(GRACE.toMillis())) {
@@ -183,7 +183,7 @@ public final class DriverProcess {
     }
 
     private void readComplaints(Listener listener) {
-        read(process.getErrorStream(), MAX_COMPLAINT_BYTES, listener::complained);
+        read(process.getErrorStream(), MAX_COMPLAINT_BYTES, listener::onErrorLine);
     }
 
     private static void read(InputStream stream, int longest, Consumer<String> sink) {

@@ -42,7 +42,7 @@ public final class DriverRegistry implements AutoCloseable {
 
     private record Wish(Set<String> names, Duration answerLimit) {
         void tell(String name, Supervisor<Driver> driver) {
-            driver.tell(it -> it.want(names.contains(name), answerLimit));
+            driver.update(it -> it.setWanted(names.contains(name), answerLimit));
         }
     }
 
@@ -75,9 +75,9 @@ public final class DriverRegistry implements AutoCloseable {
     }
 
     /** Tells the guard in force to the driver of jobs, if {@link #use} has ever named it. */
-    public synchronized void tellJobs(Duration guard) {
+    public synchronized void setJobGuard(Duration guard) {
         if (drivers.containsKey(Tool.JOBS)) {
-            named(Tool.JOBS).tell(it -> it.guard(guard));
+            named(Tool.JOBS).update(it -> it.guard(guard));
         }
     }
 
@@ -89,13 +89,13 @@ public final class DriverRegistry implements AutoCloseable {
      *     datum may no longer be here; must not block
      */
     public synchronized void run(Run run, Consumer<RunOutcome> ended, Consumer<String> lost) {
-        named(run.script()).tell(driver -> driver.run(run, ended, lost, System.nanoTime()));
+        named(run.script()).update(driver -> driver.run(run, ended, lost, System.nanoTime()));
     }
 
     /** Ends a run early, after the grace period. Returns whether there was such a run. */
     public synchronized boolean cancel(long run, Duration grace) {
         return drivers.values().stream()
-                .anyMatch(driver -> driver.ask(it -> it.cancel(run, grace, System.nanoTime())));
+                .anyMatch(driver -> driver.query(it -> it.cancel(run, grace, System.nanoTime())));
     }
 
     /**
@@ -104,12 +104,14 @@ public final class DriverRegistry implements AutoCloseable {
      */
     public synchronized void hurry(long run, Duration limit) {
         drivers.values()
-                .forEach(driver -> driver.tell(it -> it.makeUrgent(run, limit, System.nanoTime())));
+                .forEach(
+                        driver ->
+                                driver.update(it -> it.makeUrgent(run, limit, System.nanoTime())));
     }
 
     /** Sets the end of a system's lease in a driver, on {@link System#nanoTime}. */
     public synchronized void renew(String driver, String system, long untilNanos) {
-        named(driver).tell(it -> it.renew(system, untilNanos, System.nanoTime()));
+        named(driver).update(it -> it.renew(system, untilNanos, System.nanoTime()));
     }
 
     /** Reports the state of each driver by name. */
@@ -117,21 +119,21 @@ public final class DriverRegistry implements AutoCloseable {
         Map<String, DriverStatus> reports = new TreeMap<>();
         drivers.forEach(
                 (name, driver) -> {
-                    boolean will = driver.ask(it -> it.will().isAcknowledged());
+                    boolean will = driver.query(it -> it.will().isAcknowledged());
                     reports.put(name, driver.report(will));
                 });
         return reports;
     }
 
     /** Tells a node from now on which drivers can send a last will, and which have ended. */
-    public synchronized void tell(Consumer<Event> told) {
+    public synchronized void setListener(Consumer<Event> told) {
         node = told;
-        drivers.values().forEach(driver -> driver.tell(it -> it.node(told)));
+        drivers.values().forEach(driver -> driver.update(it -> it.node(told)));
     }
 
     /** Notes that the node has processed the end of a driver's process. */
-    public synchronized void endTakenIn(String driver) {
-        named(driver).tell(it -> it.will().endTakenIn());
+    public synchronized void acknowledgeExit(String driver) {
+        named(driver).update(it -> it.will().acknowledgeExit());
     }
 
     /**
@@ -140,12 +142,12 @@ public final class DriverRegistry implements AutoCloseable {
      * @param receivers ADDRESS PORT HEX for each receiver
      */
     public synchronized void handOver(String driver, String receivers) {
-        named(driver).tell(it -> it.will().handOver(receivers));
+        named(driver).update(it -> it.will().handOver(receivers));
     }
 
     /** Asks for the last will; {@link Event.WillTakenBack} or {@link Event.DriverEnded} follows. */
     public synchronized void takeBack(String driver) {
-        named(driver).tell(it -> it.will().takeBack());
+        named(driver).update(it -> it.will().takeBack());
     }
 
     /** Closes the input of all drivers, and waits a little until they have released everything. */
@@ -168,7 +170,7 @@ public final class DriverRegistry implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        threads.end();
+        threads.shutdown();
     }
 
     private Supervisor<Driver> named(String name) {

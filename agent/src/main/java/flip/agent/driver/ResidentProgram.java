@@ -37,13 +37,13 @@ public interface ResidentProgram {
         record Replace(String fault, boolean atOnce) implements Order {}
     }
 
-    Need need();
+    Need demand();
 
     /** Called when a new process has said hello. The words say what it can do. */
-    void greeted(String words, long nowNanos);
+    void onHello(String words, long nowNanos);
 
     /** Takes in a line from a process that has said hello. Returns whether it was understood. */
-    boolean heard(DriverMessage message, long nowNanos);
+    boolean onMessage(DriverMessage message, long nowNanos);
 
     /**
      * Returns what to do now.
@@ -56,5 +56,5 @@ public interface ResidentProgram {
     long dueNanos();
 
     /** Called when the process has ended or is about to, or could not be started. */
-    void gone(String reason);
+    void onExit(String reason);
 }

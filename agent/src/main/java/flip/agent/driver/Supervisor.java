@@ -112,13 +112,13 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     }
 
     /** Calls the program, and does what follows from that. */
-    public synchronized void tell(Consumer<P> verb) {
+    public synchronized void update(Consumer<P> verb) {
         verb.accept(program);
         step();
     }
 
     /** Calls the program for a result, and does what follows from that. */
-    public synchronized <T> T ask(Function<P, T> verb) {
+    public synchronized <T> T query(Function<P, T> verb) {
         T result = verb.apply(program);
         step();
         return result;
@@ -160,7 +160,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
                     false);
         }
         program.due(now, trouble).forEach(order -> carryOut(order, now));
-        Need need = program.need();
+        Need need = program.demand();
         if (process.isPresent()) {
             process.get().flush();
             endIfNeeded(need);
@@ -176,7 +176,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         nextStep.set(due);
         if (starts && startNanos - now <= 0) {
             trying = true;
-            Future<?> unused = threads.after(Duration.ZERO, this::attempt);
+            Future<?> unused = threads.schedule(Duration.ZERO, this::attempt);
         }
     }
 
@@ -189,7 +189,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             return; // An order before this one ended the process.
         }
         if (order instanceof Order.Tell line) {
-            if (process.isPresent() && !process.get().tell(line.line())) {
+            if (process.isPresent() && !process.get().send(line.line())) {
                 replace("does not read what it is told", false);
             }
         } else if (order instanceof Order.Replace replace) {
@@ -211,14 +211,14 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private void end(String reason, boolean atOnce) {
         trouble = reason;
         phase = Phase.ENDING;
-        program.gone(reason);
+        program.onExit(reason);
         Optional<DriverProcess> which = process;
         which.ifPresent(DriverProcess::closeInput);
         if (atOnce) {
             kill();
         } else {
             Future<?> unused =
-                    threads.after(timeouts.exit(), () -> which.ifPresent(DriverProcess::kill));
+                    threads.schedule(timeouts.exit(), () -> which.ifPresent(DriverProcess::kill));
         }
     }
 
@@ -242,7 +242,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         }
         if (phase != Phase.ENDING) {
             trouble = "%s has ended, with exit code %d%s".formatted(name, exitCode, complaint);
-            program.gone(trouble);
+            program.onExit(trouble);
         }
         process = Optional.empty();
         words = "";
@@ -305,14 +305,14 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private synchronized void refused(Throwable why) {
         trying = false;
         trouble = "%s is not started: %s".formatted(name, StartFailure.reason(why));
-        program.gone(trouble);
+        program.onExit(trouble);
         gone();
     }
 
     // The output of a process, on threads of its own.
 
     @Override
-    public void said(DriverProcess from, String line) {
+    public void onLine(DriverProcess from, String line) {
         DriverMessage message = DriverMessage.of(line); // Without the lock: a line may be long.
         if (!heard(from, message)) {
             output.strange(line);
@@ -330,7 +330,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         long now = System.nanoTime();
         boolean understood = true;
         if (phase != Phase.STARTING) {
-            understood = program.heard(message, now);
+            understood = program.onMessage(message, now);
         } else if (message instanceof DriverMessage.Hello said) {
             greeted(from, said, now);
         } else if (message instanceof DriverMessage.Waiting former) {
@@ -364,7 +364,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         output.greeted(from.pid(), words);
         phase = Phase.GREETED;
         changedNanos = Optional.of(now);
-        program.greeted(said.words(), now);
+        program.onHello(said.words(), now);
     }
 
     private synchronized void babbles(DriverProcess which) {
@@ -378,7 +378,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     }
 
     @Override
-    public void complained(String line) {
+    public void onErrorLine(String line) {
         if (isWorthALine(line)) {
             output.complained(line);
         }

@@ -126,7 +126,7 @@ public final class HealthChecks {
     }
 
     /** Takes what a look at the interfaces and drivers of this host has found, by system. */
-    public void looked(Map<String, Event.Checked> lacking) {
+    public void updateHostFindings(Map<String, Event.Checked> lacking) {
         lacking.forEach((system, finding) -> of(system).found(HOST, finding));
         systems.forEach(
                 (system, health) -> {
@@ -139,7 +139,7 @@ public final class HealthChecks {
     private SystemHealth of(String system) {
         return systems.computeIfAbsent(
                 system,
-                it -> new SystemHealth(system, node::execute, node::tell, () -> isOwner(system)));
+                it -> new SystemHealth(system, node::execute, node::submit, () -> isOwner(system)));
     }
 
     private boolean isOwner(String system) {

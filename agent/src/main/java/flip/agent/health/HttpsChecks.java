@@ -125,7 +125,7 @@ final class HttpsChecks {
 
         Optional<String> await(CompletableFuture<Optional<String>> answer, Duration limit) {
             if (!answer.isDone()) {
-                Future<?> alarm = Threads.after(limit, this::kill);
+                Future<?> alarm = Threads.schedule(limit, this::kill);
                 answer.join();
                 alarm.cancel(false);
             }

@@ -65,7 +65,7 @@ final class HttpsWorker {
     }
 
     private static Optional<String> failure(URI url, Duration timeout) {
-        Future<?> alarm = Threads.after(timeout, Thread.currentThread()::interrupt);
+        Future<?> alarm = Threads.schedule(timeout, Thread.currentThread()::interrupt);
         try {
             return HttpGet.failure(url);
         } catch (IOException | RuntimeException e) { // Java's parsers throw both.

@@ -61,7 +61,7 @@ final class RunningCheck {
             // A plugin that hangs is switched off, and does not make the server unfit.
             return check.kind() == HealthCheck.Kind.PLUGIN
                     ? attempt.get()
-                    : Threads.within(check.timeout(), this::tryOnce);
+                    : Threads.callWithTimeout(check.timeout(), this::tryOnce);
         } catch (TimeoutException e) {
             return Optional.of("no answer within " + check.timeout().toMillis() + " ms");
         } catch (ExecutionException | OutOfMemoryError e) { // Also when the host is out of threads.

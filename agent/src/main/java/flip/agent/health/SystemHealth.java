@@ -92,7 +92,7 @@ final class SystemHealth {
                                     + " s, until "
                                     + until
                                     + " UTC"));
-            pauseEnd = Threads.after(pause, () -> loop.execute(() -> forget(flapPause)));
+            pauseEnd = Threads.schedule(pause, () -> loop.execute(() -> forget(flapPause)));
         }
     }
 

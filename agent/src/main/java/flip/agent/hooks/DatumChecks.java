@@ -63,7 +63,7 @@ final class DatumChecks {
     private void plan(DatumName name, long run) {
         Optional<ConfiguredDatum> datum = checked(name, run);
         if (datum.isPresent() && planned.add(run)) {
-            node.after(datum.get().spec().supervision().checkInterval(), () -> check(name, run));
+            node.schedule(datum.get().spec().supervision().checkInterval(), () -> check(name, run));
         }
     }
 
@@ -74,7 +74,7 @@ final class DatumChecks {
             return;
         }
         if (running.count(name.system()) >= MAX_CONCURRENT || node.plan().revision().isPaused()) {
-            node.after(RETRY_DELAY, () -> check(name, run));
+            node.schedule(RETRY_DELAY, () -> check(name, run));
             return;
         }
         running.add(name.system());
@@ -94,7 +94,7 @@ final class DatumChecks {
         running.remove(name.system());
         planned.remove(run);
         if (!outcome.reason().isEmpty() && checked(name, run).isPresent()) {
-            node.tell(
+            node.submit(
                     new Event.Failed(
                             name.system(), name.datum(), "its check says: " + outcome.reason()));
         }

@@ -66,7 +66,7 @@ public final class Hooks {
             checks.acquired(name, id);
         }
         if (alive ? held.add(name) : held.remove(name)) {
-            node.plugins().tell(it -> it.happened(name.system(), name.datum(), alive));
+            node.plugins().publish(it -> it.happened(name.system(), name.datum(), alive));
         }
     }
 
@@ -108,7 +108,7 @@ public final class Hooks {
             List<ServerId> previous = told.map(it -> it.owners(name)).orElse(ImmutableList.of());
             if (!previous.equals(placed.owners())) {
                 node.plugins()
-                        .tell(
+                        .publish(
                                 it ->
                                         it.assigned(
                                                 name.system(),
@@ -142,9 +142,9 @@ public final class Hooks {
                 run,
                 outcome -> {
                     if (outcome instanceof RunOutcome.Succeeded) {
-                        node.tell(new Event.Fenced(fence));
+                        node.submit(new Event.Fenced(fence));
                     }
-                    node.after(spec.retryDelay(), () -> fencing.remove(fence, run));
+                    node.schedule(spec.retryDelay(), () -> fencing.remove(fence, run));
                 });
         return run;
     }

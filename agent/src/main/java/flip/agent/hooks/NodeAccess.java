@@ -44,7 +44,7 @@ public record NodeAccess(
         loop.execute(task);
     }
 
-    public void tell(Event event) {
+    public void submit(Event event) {
         events.accept(event);
     }
 
@@ -117,7 +117,7 @@ public record NodeAccess(
     }
 
     /** Runs a task on the event loop after a pause. */
-    void after(Duration pause, Runnable task) {
-        Future<?> unused = Threads.after(pause, () -> execute(task));
+    void schedule(Duration pause, Runnable task) {
+        Future<?> unused = Threads.schedule(pause, () -> execute(task));
     }
 }

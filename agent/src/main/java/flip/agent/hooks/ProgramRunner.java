@@ -138,7 +138,7 @@ public final class ProgramRunner implements AutoCloseable {
                         ScriptRun.NO_LEASE);
         CompletableFuture<RunOutcome> result = new CompletableFuture<>();
         Future<?> unused =
-                Threads.later(() -> whyNotOffered(program))
+                Threads.supplyAsync(() -> whyNotOffered(program))
                         .thenCompose(
                                 refusal ->
                                         refusal.isPresent()
@@ -182,7 +182,7 @@ public final class ProgramRunner implements AutoCloseable {
 
     private synchronized ScriptRunner runner() {
         if (runner.isEmpty()) {
-            runner = Optional.of(ScriptRunner.wide(all));
+            runner = Optional.of(ScriptRunner.forHooks(all));
         }
         return runner.get();
     }

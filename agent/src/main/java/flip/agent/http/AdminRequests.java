@@ -146,7 +146,7 @@ final class AdminRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
             FullHttpRequest request, QueryStringDecoder uri) {
         if (uri.path().equals(ORDERS) && request.method().equals(HttpMethod.POST)) {
             String body = request.content().toString(StandardCharsets.UTF_8);
-            return Optional.of(source.order(OrderRequest.of(body)));
+            return Optional.of(source.execute(OrderRequest.of(body)));
         }
         return uri.path().equals("/v1/keys") && request.method().equals(HttpMethod.GET)
                 ? Optional.of(source.keys())

@@ -229,7 +229,7 @@ public final class SealedEndpoint implements AutoCloseable {
             }
         } catch (IOException | UnsupportedAddressTypeException e) {
             counts.count(
-                    trouble().isEmpty()
+                    problem().isEmpty()
                             ? NetworkEvent.SEND_FAILED
                             : NetworkEvent.SEND_WITHOUT_ADDRESS,
                     to);
@@ -237,7 +237,7 @@ public final class SealedEndpoint implements AutoCloseable {
     }
 
     /** Reason why no server can reach this one any more; empty while the host has its address. */
-    public Optional<String> trouble() {
+    public Optional<String> problem() {
         return own.trouble();
     }
 

@@ -109,7 +109,9 @@ public final class HostNames {
                         .toList();
         if (found.isEmpty()) {
             throw new UnknownHostException(
-                    host + ": a look-up hangs, and getent finds no address: " + ended.complaint());
+                    host
+                            + ": a look-up hangs, and getent finds no address: "
+                            + ended.errorMessage());
         }
         return found;
     }

@@ -55,7 +55,7 @@ public final class ProcessLauncher {
         }
 
         /** The first line that the program printed, or its exit code. */
-        public String complaint() {
+        public String errorMessage() {
             return output.lines()
                     .filter(line -> !line.isBlank())
                     .findFirst()
@@ -95,7 +95,7 @@ public final class ProcessLauncher {
         try {
             // Not ExecuteWatchdog: it sends only TERM, and the caller would wait for a process
             // that ignores it, or for a child that holds the output.
-            return Threads.within(timeout, () -> execute(command, killer));
+            return Threads.callWithTimeout(timeout, () -> execute(command, killer));
         } catch (TimeoutException e) {
             return new Result(
                     TIMED_OUT,

@@ -62,12 +62,12 @@ public final class Threads {
     }
 
     /** Runs a short task after a pause. */
-    public static Future<?> after(Duration pause, Runnable task) {
+    public static Future<?> schedule(Duration pause, Runnable task) {
         return TIMER.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Calls a task on another thread, which is interrupted if it takes too long. */
-    public static <T> T within(Duration limit, Callable<T> task)
+    public static <T> T callWithTimeout(Duration limit, Callable<T> task)
             throws ExecutionException, TimeoutException, InterruptedException {
         Future<T> result = POOL.submit(task);
         try {
@@ -78,7 +78,7 @@ public final class Threads {
     }
 
     /** Runs tasks in order. If so many wait already, the oldest is dropped. */
-    public static Executor inOrder(int mostWaiting) {
+    public static Executor serialExecutor(int mostWaiting) {
         return new ThreadPoolExecutor(
                 1,
                 1,
@@ -90,7 +90,7 @@ public final class Threads {
     }
 
     /** Calls a task on another thread. The result fails if the host has no thread left. */
-    public static <T> CompletableFuture<T> later(Supplier<T> task) {
+    public static <T> CompletableFuture<T> supplyAsync(Supplier<T> task) {
         try {
             return CompletableFuture.supplyAsync(task, POOL);
         } catch (OutOfMemoryError e) {

@@ -122,7 +122,7 @@ public final class Plugins {
         if (byName.putIfAbsent(name, plugin) != null) {
             switchOff(name, "two plugins have this name");
         } else if (plugin instanceof Plugin.Listener) {
-            listeners.put(name, Threads.inOrder(ScriptRunner.MAX_WAITING));
+            listeners.put(name, Threads.serialExecutor(ScriptRunner.MAX_WAITING));
         }
     }
 
@@ -155,11 +155,11 @@ public final class Plugins {
     }
 
     /** Calls all listeners, and waits for none. */
-    public void tell(Consumer<Plugin.Listener> news) {
-        listeners.forEach((name, queue) -> queue.execute(() -> tell(name, news)));
+    public void publish(Consumer<Plugin.Listener> news) {
+        listeners.forEach((name, queue) -> queue.execute(() -> publish(name, news)));
     }
 
-    private void tell(String name, Consumer<Plugin.Listener> news) {
+    private void publish(String name, Consumer<Plugin.Listener> news) {
         String part = name + " (listener)";
         if (!off.containsKey(name)
                 && !isOff(part)
@@ -172,7 +172,7 @@ public final class Plugins {
      * Has a plugin do the work of a script. One that is switched off still releases what it has.
      */
     public CompletableFuture<RunOutcome> run(ScriptRun run) {
-        return Threads.later(() -> outcome(run));
+        return Threads.supplyAsync(() -> outcome(run));
     }
 
     /** Interrupts a call of a driver. */
@@ -236,7 +236,7 @@ public final class Plugins {
     private <T> Optional<T> call(String name, Duration limit, Callable<T> task) {
         try {
             long dueNanos = System.nanoTime() + limit.toNanos();
-            T result = Threads.within(limit, () -> noted(name, dueNanos, task));
+            T result = Threads.callWithTimeout(limit, () -> noted(name, dueNanos, task));
             if (!isOff(name) && late.remove(name) != null) {
                 log.info("plugin {} answers in time again", name);
             }

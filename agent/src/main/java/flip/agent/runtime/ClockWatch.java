@@ -39,7 +39,7 @@ final class ClockWatch implements AutoCloseable {
     }
 
     /** Has the thread look no later than at the end of a lease of which so much is left. */
-    void lookWithin(Duration left) {
+    void pollWithin(Duration left) {
         leaseEndMillis = System.currentTimeMillis() + left.toMillis();
         if (!left.isNegative() && leaseEndMillis + NOISE_MILLIS < wakeMillis) {
             LockSupport.unpark(thread);
@@ -48,11 +48,11 @@ final class ClockWatch implements AutoCloseable {
 
     private void watch() {
         while (!thread.isInterrupted()) {
-            look();
+            poll();
         }
     }
 
-    private void look() {
+    private void poll() {
         wakeMillis = Long.MAX_VALUE; // First, so that no new lease is missed.
         long end = leaseEndMillis;
         boolean isAhead = end > System.currentTimeMillis();

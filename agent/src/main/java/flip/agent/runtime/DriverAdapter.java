@@ -99,7 +99,7 @@ final class DriverAdapter {
             }
         }
         drivers.use(named, answerLimit());
-        drivers.tellJobs(catalog.configuration().timing().guard());
+        drivers.setJobGuard(catalog.configuration().timing().guard());
     }
 
     /**

@@ -57,7 +57,7 @@ final class MoveLog {
         }
     }
 
-    void look() {
+    void logArrivals() {
         if (!awaited.isEmpty()) {
             Set<DatumName> held = node.held(Set.copyOf(awaited.values()));
             Maps.filterValues(awaited, held::contains).keySet().forEach(it -> log.info("{}", it));

@@ -35,7 +35,7 @@ public final class NodeLink implements ClusterAccess {
     }
 
     /** Asks the node, and waits for the answer. */
-    public <T> T ask(Function<RunningNode, T> question) {
+    public <T> T query(Function<RunningNode, T> question) {
         RunningNode present =
                 running.orElseThrow(
                         () -> new IllegalStateException("the agent is starting; try again"));
@@ -55,13 +55,13 @@ public final class NodeLink implements ClusterAccess {
     }
 
     /** Has the event loop do something. An exception there is a broken invariant. */
-    private void tell(Consumer<RunningNode> task) {
+    private void submit(Consumer<RunningNode> task) {
         running.ifPresent(present -> present.node().execute(() -> task.accept(present)));
     }
 
     @Override
     public Optional<Agreed> agreed() {
-        return ask(
+        return query(
                 present -> {
                     NodeLoop loop = present.node();
                     return Optional.of(new Agreed(loop.view(), loop.catalog(), loop.isLeased()))
@@ -74,7 +74,7 @@ public final class NodeLink implements ClusterAccess {
 
     @Override
     public Optional<String> whyNot(Catalog next) {
-        return ask(
+        return query(
                 present ->
                         present.node()
                                 .node()
@@ -84,17 +84,19 @@ public final class NodeLink implements ClusterAccess {
     @Override
     public CompletableFuture<Notice.ProposalEnded> propose(long base, Catalog next) {
         CompletableFuture<Notice.ProposalEnded> ended = new CompletableFuture<>();
-        tell(
+        submit(
                 present -> {
                     present.node().notices().expect(next.configuration().configVersion(), ended);
-                    present.node().happened(new Event.Propose(base, next.configuration().text()));
+                    present.node().dispatch(new Event.Propose(base, next.configuration().text()));
                 });
         return ended;
     }
 
     @Override
     public void fileRead(Catalog file) {
-        tell(present -> present.node().happened(new Event.ConfigRead(file.configuration().text())));
+        submit(
+                present ->
+                        present.node().dispatch(new Event.ConfigRead(file.configuration().text())));
     }
 
     @Override
@@ -102,7 +104,7 @@ public final class NodeLink implements ClusterAccess {
         List<Move> placed = moves.stream().filter(it -> !it.to().isEmpty()).toList();
         ImmutableSet<DatumName> names =
                 placed.stream().map(Move::datum).collect(ImmutableSet.toImmutableSet());
-        return ask(
+        return query(
                 present -> {
                     Node node = present.node().node();
                     return placed.stream()
@@ -113,16 +115,16 @@ public final class NodeLink implements ClusterAccess {
 
     @Override
     public List<ServerId> behind(long epoch) {
-        return ask(present -> present.node().node().status(present.node().now()).behind(epoch));
+        return query(present -> present.node().node().status(present.node().now()).behind(epoch));
     }
 
     @Override
     public void send(ServerId to, Message.Body body) {
-        tell(present -> present.node().keyMessages().send(to, body));
+        submit(present -> present.node().keyMessages().send(to, body));
     }
 
     @Override
     public void useKeys(KeyRing keys) {
-        tell(present -> present.endpoint().use(keys));
+        submit(present -> present.endpoint().use(keys));
     }
 }

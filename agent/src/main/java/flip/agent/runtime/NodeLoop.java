@@ -117,9 +117,9 @@ public final class NodeLoop implements World {
                 new DiskWriter(
                         stateFile,
                         loop,
-                        number -> guarded(() -> happened(new Event.Persisted(number))),
+                        number -> guarded(() -> dispatch(new Event.Persisted(number))),
                         nodeServices.broken());
-        this.clockWatch = new ClockWatch(clock, () -> execute(() -> happened(new Event.Ticked())));
+        this.clockWatch = new ClockWatch(clock, () -> execute(() -> dispatch(new Event.Ticked())));
     }
 
     /** Completed when the node has ended. */
@@ -132,16 +132,16 @@ public final class NodeLoop implements World {
         execute(
                 () -> {
                     endpoint = Optional.of(bound);
-                    nodeServices.watch().tells(this::tell);
+                    nodeServices.watch().setEventListener(this::submit);
                     health.use(catalog);
                     lookForCatalog(); // A view may have been agreed before a restart.
-                    happened(new Event.Ticked());
-                    nodeServices.drivers().tell(this::tell);
+                    dispatch(new Event.Ticked());
+                    nodeServices.drivers().setListener(this::submit);
                 });
     }
 
     /** Queues an event for the node. Any thread may call this. */
-    void tell(Event event) {
+    void submit(Event event) {
         inbox.add(event);
     }
 
@@ -163,7 +163,7 @@ public final class NodeLoop implements World {
                             // First, because the answer needs the address.
                             addresses.received(from, message);
                         }
-                        happened(new Event.Received(message));
+                        dispatch(new Event.Received(message));
                     } catch (WireException e) {
                         log.debug("packet from {}: {}", from, e.getMessage());
                         endpoint.ifPresent(bound -> bound.refused(from));
@@ -233,7 +233,7 @@ public final class NodeLoop implements World {
     }
 
     /** Passes an event ahead of the queue; false if no node runs. Only on the event loop. */
-    public boolean happened(Event event) {
+    public boolean dispatch(Event event) {
         inbox.passChecks(); // First, or the node could take data despite a failed check.
         return pass(event);
     }
@@ -248,7 +248,7 @@ public final class NodeLoop implements World {
         compareClocks(); // Before each use of a lease.
         step(event);
         if (event instanceof Event.DriverEnded ended) {
-            nodeServices.drivers().endTakenIn(ended.driver());
+            nodeServices.drivers().acknowledgeExit(ended.driver());
             hostLook.ifPresent(HostLook::changed);
         }
         driverAdapter.renew();
@@ -299,7 +299,7 @@ public final class NodeLoop implements World {
                 task.run();
             } finally {
                 // Last, because a log line takes longer than what it reports.
-                untold.forEach(notices::tell);
+                untold.forEach(notices::log);
                 untold.clear();
             }
             if (!over) { // After the log, where a cause must come before its effect.
@@ -314,16 +314,16 @@ public final class NodeLoop implements World {
     private void wake() {
         if (!over) {
             if (node.isAnythingHeld()) {
-                clockWatch.lookWithin(leaseLeft.get());
+                clockWatch.pollWithin(leaseLeft.get());
             }
             timer.set(Moment.earlier(node.wakeAt(), driverAdapter.wakeAt()));
         }
     }
 
     private void tick() {
-        newAddresses.look();
-        moves.look();
-        happened(new Event.Ticked());
+        newAddresses.refresh();
+        moves.logArrivals();
+        dispatch(new Event.Ticked());
     }
 
     // Calls of the node.
@@ -388,7 +388,7 @@ public final class NodeLoop implements World {
     }
 
     @Override
-    public void tell(Notice notice) {
+    public void publish(Notice notice) {
         if (notice instanceof Notice.ContactsHeard) {
             nodeServices.watch().contacts(notice.sentence());
         } else {
@@ -422,7 +422,7 @@ public final class NodeLoop implements World {
     }
 
     /** Names who looks at the host after a failure, a new view or a new catalog. */
-    void tells(HostLook look) {
+    void setHostMonitor(HostLook look) {
         hostLook = Optional.of(look);
     }
 
@@ -430,7 +430,7 @@ public final class NodeLoop implements World {
     private void reported(Event.Report report) {
         if (report instanceof Event.RunEnded end) {
             if (!(end.runOutcome() instanceof RunOutcome.Succeeded)) {
-                hostLook.ifPresent(HostLook::soon);
+                hostLook.ifPresent(HostLook::scheduleScan);
             }
             watchAdapter.ended(end.run(), end.runOutcome());
             hooks.ended(end.run(), end.runOutcome());

@@ -44,7 +44,7 @@ public record NodeServices(
         Consumer<Catalog> agreed) {
     /** What checks and hooks need of one node. */
     NodeAccess access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
-        return new NodeAccess(self, loop::execute, loop::tell, plans, programs, plugins);
+        return new NodeAccess(self, loop::execute, loop::submit, plans, programs, plugins);
     }
 
     KeyMessages keyMessages(

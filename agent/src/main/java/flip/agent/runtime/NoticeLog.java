@@ -50,7 +50,7 @@ final class NoticeLog {
         expected.put(proposed, ended);
     }
 
-    void tell(Notice notice) {
+    void log(Notice notice) {
         if (notice instanceof Notice.ProposalEnded ended) {
             Optional.ofNullable(expected.remove(ended.proposed()))
                     .ifPresent(it -> it.complete(ended));

@@ -50,7 +50,7 @@ final class RunStarter {
         if (job && run.verb() == Verb.ALIVE) {
             waiting.add(run.id());
             lookForProgram(run);
-        } else if (newAddresses.ask(
+        } else if (newAddresses.probe(
                 run, hardware -> answered(run, hardware.map(NewAddresses::refusal)))) {
             waiting.add(run.id());
         } else {
@@ -62,7 +62,7 @@ final class RunStarter {
         Plan plan = loop.node().plan();
         Supervision job = Objects.requireNonNull(plan.systems().get(run.system())).supervision();
         Future<?> unused =
-                Threads.later(() -> services.programs().find(job.run()))
+                Threads.supplyAsync(() -> services.programs().find(job.run()))
                         .exceptionally(fault -> new Found.Nothing(fault.toString()))
                         .completeOnTimeout(
                                 new Found.Nothing(
@@ -87,7 +87,7 @@ final class RunStarter {
         loop.execute(
                 () -> {
                     // If the lease has ended meanwhile, the node cancels the run.
-                    if (loop.happened(new Event.Ticked()) && waiting.remove(run.id())) {
+                    if (loop.dispatch(new Event.Ticked()) && waiting.remove(run.id())) {
                         refusal.ifPresentOrElse(
                                 why -> inbox.runEnded(run.id(), new RunOutcome.NotStarted(why)),
                                 () -> start(run));
@@ -97,7 +97,7 @@ final class RunStarter {
 
     private void start(Run run) {
         if (run.tool() instanceof Tool.Driver) {
-            drivers.run(run, inbox::runEnded, loop::tell);
+            drivers.run(run, inbox::runEnded, loop::submit);
         } else {
             services.scripts().run(run, loop.leaseLeft(), inbox::runEnded);
         }

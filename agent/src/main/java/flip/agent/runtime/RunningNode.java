@@ -106,7 +106,8 @@ public final class RunningNode implements AutoCloseable {
         endpoint = SealedEndpoint.bind(group, at, nodeServices.keys().ring(), node::received);
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
-        HostLook.Found before = HostLook.now(settings.catalog(), settings.self(), at.getAddress());
+        HostLook.Found before =
+                HostLook.scanOnce(settings.catalog(), settings.self(), at.getAddress());
         hostLook =
                 new HostLook(
                         settings.self(),
@@ -115,29 +116,29 @@ public final class RunningNode implements AutoCloseable {
                         before,
                         nodeServices.drivers(),
                         nodeServices.scripts()::whyNotRun,
-                        found -> node.execute(() -> looked(found)));
-        node.tells(hostLook);
-        watch.tellsOfLinks(hostLook::linksChange);
+                        found -> node.execute(() -> onFindings(found)));
+        node.setHostMonitor(hostLook);
+        watch.setLinkListener(hostLook::linksChange);
         node.start(endpoint);
         // Before this server comes up. Otherwise others would release data for it that it cannot
         // hold.
-        node.execute(() -> looked(before));
-        hostLook.begin(watch::isReady);
+        node.execute(() -> onFindings(before));
+        hostLook.start(watch::isReady);
     }
 
     /**
      * Tells the node which addresses are misplaced here, and which systems this host cannot hold.
      */
-    private void looked(HostLook.Found found) {
+    private void onFindings(HostLook.Found found) {
         present = found.present();
         ImmutableSet<DatumName> now =
                 found.present().stream()
                         .filter(node.node()::isStranded)
                         .collect(ImmutableSet.toImmutableSet());
-        now.forEach(name -> node.tell(new Event.Found(name.system(), name.datum())));
+        now.forEach(name -> node.submit(new Event.Found(name.system(), name.datum())));
         returning = Sets.intersection(misplaced, now).immutableCopy();
         misplaced = now;
-        node.health().looked(found.lacking());
+        node.health().updateHostFindings(found.lacking());
         lookAfterHeld(found.absent());
     }
 
@@ -147,7 +148,7 @@ public final class RunningNode implements AutoCloseable {
         gone = absent.stream().filter(node.watch()::holds).collect(ImmutableSet.toImmutableSet());
         for (DatumName name : Sets.intersection(before, gone)) {
             removedNanos.put(name, System.nanoTime());
-            node.tell(new Event.Lost(name.system(), name.datum(), "it is not on this host"));
+            node.submit(new Event.Lost(name.system(), name.datum(), "it is not on this host"));
         }
         removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
     }
@@ -184,16 +185,16 @@ public final class RunningNode implements AutoCloseable {
                 node.view().isFormed()
                         ? Stream.of()
                         : present.stream().map(name -> name + IN_USE_BEFORE);
-        return Stream.concat(watch.trouble().stream(), inUse).toList();
+        return Stream.concat(watch.problem().stream(), inUse).toList();
     }
 
     /** Problems of this host that the node does not see. */
-    public List<String> hostTroubles() {
+    public List<String> hostProblems() {
         return Stream.of(
-                        endpoint.trouble().stream(),
+                        endpoint.problem().stream(),
                         node.health().reasons().stream(),
                         plugins.problems().stream(),
-                        hostLook.troubles().stream(),
+                        hostLook.problems().stream(),
                         returning.stream().map(RunningNode::putBack),
                         removedNanos.keySet().stream().map(RunningNode::removed))
                 .flatMap(it -> it)
@@ -213,8 +214,8 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Passes an event to the node. */
-    public void tell(Event event) {
-        node.tell(event);
+    public void submit(Event event) {
+        node.submit(event);
     }
 
     /**

@@ -298,7 +298,7 @@ public final class WarmUpCluster {
         public void defend(String system, String datum) {}
 
         @Override
-        public void tell(Notice notice) {
+        public void publish(Notice notice) {
             // For the log. The first text of each kind takes milliseconds.
             String unused = NoticeLog.sentence(notice);
         }

@@ -60,7 +60,7 @@ final class WatchAdapter {
     /** Takes the catalog that is in force now. */
     void use(Catalog inForce) {
         catalog = inForce;
-        watch.want(WatchedAddresses.isAnyOf(catalog, self));
+        watch.setWanted(WatchedAddresses.isAnyOf(catalog, self));
         watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(catalog));
     }
 
@@ -77,7 +77,7 @@ final class WatchAdapter {
     private boolean isWatched(Run run) {
         return Optional.ofNullable(catalog.systems().get(run.system()))
                 .map(SystemSpec::kind)
-                .filter(kind -> WatchedAddresses.is(kind, run.datum(), run.environment()))
+                .filter(kind -> WatchedAddresses.isWatched(kind, run.datum(), run.environment()))
                 .isPresent();
     }
 

@@ -48,7 +48,7 @@ public record OfferedPrograms(ScriptsDirs dirs, ImmutableSortedSet<String> paths
     /**
      * Lines for the note in data_dir: the paths, and each folder of scripts_dir with a final slash.
      */
-    public Set<String> note() {
+    public Set<String> toLines() {
         Set<String> lines = new LinkedHashSet<>(paths);
         if (dirs.owners().isEmpty()) {
             dirs.folders().forEach(folder -> lines.add(folder + "/"));

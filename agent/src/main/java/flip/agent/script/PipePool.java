@@ -118,7 +118,7 @@ final class PipePool {
         ProcessLauncher.Result result = ProcessLauncher.run(command);
         if (!result.isOk()) {
             pauseEndNanos = System.nanoTime() + RETRY_DELAY.toNanos();
-            throw new IOException("mkfifo failed in " + place + ": " + result.complaint());
+            throw new IOException("mkfifo failed in " + place + ": " + result.errorMessage());
         }
         stock.addAll(names);
         pauseEndNanos = now;

@@ -61,7 +61,7 @@ public final class ProcessThreads {
     /**
      * Runs a task after a pause, unless it is cancelled before. While the agent ends, it runs now.
      */
-    public Future<?> after(Duration pause, Runnable task) {
+    public Future<?> schedule(Duration pause, Runnable task) {
         try {
             return timer.schedule(() -> startOrDo(task), pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
@@ -82,7 +82,7 @@ public final class ProcessThreads {
     }
 
     /** Cancels all tasks that are due later. Callers that still need them run them themselves. */
-    public void end() {
+    public void shutdown() {
         pool.shutdown();
         timer.shutdown();
     }

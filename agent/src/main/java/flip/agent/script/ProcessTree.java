@@ -45,14 +45,14 @@ final class ProcessTree {
      * gone.
      */
     synchronized void terminate() {
-        look();
+        scan();
         known.forEach(ProcessHandle::destroy);
     }
 
     /** Ends all processes (KILL). Strays come last, because the search for them takes time. */
     synchronized void kill() {
         for (int looks = 0; looks < MAX_SCANS; looks++) {
-            boolean more = look();
+            boolean more = scan();
             known.forEach(ProcessHandle::destroyForcibly);
             Set<ProcessHandle> strays = strays();
             strays.forEach(ProcessHandle::destroyForcibly);
@@ -119,7 +119,7 @@ final class ProcessTree {
     }
 
     /** Adds processes that were started since the last search. Returns whether there were any. */
-    private boolean look() {
+    private boolean scan() {
         int before = known.size();
         HostProcesses.addDescendants(known, known);
         return known.size() > before;

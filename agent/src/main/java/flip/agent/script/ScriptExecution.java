@@ -139,7 +139,7 @@ final class ScriptExecution implements Runnable {
      * Runs without the lock: while the agent ends, this runs at once, and completes the outcome.
      */
     private void limitTheStart() {
-        Future<?> limit = threads.after(run.timeLimit(), this::late);
+        Future<?> limit = threads.schedule(run.timeLimit(), this::late);
         synchronized (this) {
             if (isOver()) {
                 limit.cancel(false);
@@ -246,7 +246,7 @@ final class ScriptExecution implements Runnable {
         termination = Optional.of(begun);
         alarm.cancel(false);
         if (cut == Cut.NONE) {
-            alarm = threads.after(run.timeLimit(), this::late);
+            alarm = threads.schedule(run.timeLimit(), this::late);
         } else {
             begun.begin(grace);
         }
@@ -260,7 +260,7 @@ final class ScriptExecution implements Runnable {
 
     /** Ends the run, whether it has started or not. Waits for nothing. */
     void cancel(Duration longest) {
-        Future<?> unused = threads.after(Duration.ZERO, () -> end(Cut.CANCELLED, longest));
+        Future<?> unused = threads.schedule(Duration.ZERO, () -> end(Cut.CANCELLED, longest));
     }
 
     /** Ends the run on this thread, without the grace. */
@@ -297,7 +297,7 @@ final class ScriptExecution implements Runnable {
                                         .formatted(run.script(), run.timeLimit().toMillis()))
                         : new RunOutcome.Cancelled(Duration.ZERO));
         if (hasThread) {
-            Future<?> unused = threads.after(START_MARGIN, this::leftBehind);
+            Future<?> unused = threads.schedule(START_MARGIN, this::leftBehind);
         }
     }
 

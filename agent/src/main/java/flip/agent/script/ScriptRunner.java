@@ -101,7 +101,7 @@ public final class ScriptRunner implements AutoCloseable {
     }
 
     /** Runner for checks and hooks. It has so many places that none waits for one that hangs. */
-    public static ScriptRunner wide(ScriptFolders folders) {
+    public static ScriptRunner forHooks(ScriptFolders folders) {
         ScriptRunner runner = new ScriptRunner(folders);
         runner.others = new Turns(MAX_RELEASING);
         return runner;
@@ -214,7 +214,7 @@ public final class ScriptRunner implements AutoCloseable {
         CompletableFuture.allOf(ends)
                 .completeOnTimeout(null, grace.plus(KILL_MARGIN).toNanos(), TimeUnit.NANOSECONDS)
                 .join();
-        threads.end();
+        threads.shutdown();
         all.forEach(ScriptExecution::endAtOnce); // On a host too busy to have done so by now.
         pipes.delete();
     }

@@ -43,7 +43,7 @@ final class Termination {
             }
         }
         // Without the lock: while the agent ends, this runs at once, and calls others.
-        Future<?> unused = threads.after(grace, this::kill);
+        Future<?> unused = threads.schedule(grace, this::kill);
     }
 
     /** Kills all of them at once. */
@@ -54,7 +54,7 @@ final class Termination {
             }
             tree.kill();
         }
-        Future<?> unused = threads.after(KILL_MARGIN, survived);
+        Future<?> unused = threads.schedule(KILL_MARGIN, survived);
     }
 
     /**

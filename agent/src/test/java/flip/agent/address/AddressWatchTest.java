@@ -38,7 +38,7 @@ class AddressWatchTest {
     }
 
     private void runs() {
-        fake.watch.want(true);
+        fake.watch.setWanted(true);
         fake.watch.watch("mark", "10.0.0.1", CONFIG);
         fake.awaitHeard(lines -> lines.contains("watch mark 10.0.0.1 " + CONFIG));
     }
@@ -65,7 +65,7 @@ class AddressWatchTest {
                         "renew 1500",
                         "unwatch my%20ip 10.0.0.2/24",
                         "unwatch mark 10.0.0.1");
-        assertThat(fake.watch.trouble()).isEmpty();
+        assertThat(fake.watch.problem()).isEmpty();
     }
 
     @Test
@@ -84,7 +84,7 @@ class AddressWatchTest {
     @Test
     void aChangeOfAnInterfaceIsTold() {
         AtomicInteger changes = new AtomicInteger();
-        fake.watch.tellsOfLinks(changes::incrementAndGet);
+        fake.watch.setLinkListener(changes::incrementAndGet);
         runs();
         assertThat(changes).as("there may have been one before").hasValue(1);
 
@@ -111,13 +111,13 @@ class AddressWatchTest {
 
         fake.with("broken", "");
         fake.watch.watch("ip", "10.0.0.9", CONFIG); // It ends, and cannot start again.
-        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isPresent());
+        await().atMost(TIMEOUT).until(() -> fake.watch.problem().isPresent());
         assertThat(answer("10.0.0.7")).as("none runs").isEmpty();
     }
 
     private Optional<String> answer(String datum) {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
-        fake.watch.ask("ip", datum, CONFIG, answer::complete);
+        fake.watch.probe("ip", datum, CONFIG, answer::complete);
         return answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
@@ -163,12 +163,12 @@ class AddressWatchTest {
         fake.with("held", "").with("mute", "");
 
         await().atMost(TIMEOUT).until(() -> fake.pids().size() > 1);
-        assertThat(fake.watch.trouble().orElseThrow()).endsWith(" does not answer, and is ended");
+        assertThat(fake.watch.problem().orElseThrow()).endsWith(" does not answer, and is ended");
 
         fake.without("mute");
         fake.without("held");
         fake.awaitHeard(lines -> lines.size() > 1);
-        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().equals(Optional.empty()));
+        await().atMost(TIMEOUT).until(() -> fake.watch.problem().equals(Optional.empty()));
     }
 
     @Test
@@ -179,13 +179,13 @@ class AddressWatchTest {
         await().atMost(TIMEOUT).until(() -> fake.echoes() > 4);
 
         assertThat(fake.pids()).hasSize(1);
-        assertThat(fake.watch.trouble()).isEmpty();
+        assertThat(fake.watch.problem()).isEmpty();
     }
 
     @Test
     void aWatchThatCannotStartIsReportedUntilItCan() throws IOException {
         fake.with("broken", "");
-        fake.watch.want(true);
+        fake.watch.setWanted(true);
         fake.watch.watch("mark", "10.0.0.1", CONFIG);
 
         // What it printed last may be read a little after its end.
@@ -193,7 +193,7 @@ class AddressWatchTest {
                 .until(
                         () ->
                                 fake.watch
-                                        .trouble()
+                                        .problem()
                                         .equals(
                                                 Optional.of(
                                                         "nobody here notices when another host"
@@ -204,28 +204,28 @@ class AddressWatchTest {
 
         fake.without("broken");
         fake.awaitHeard(lines -> lines.contains("watch mark 10.0.0.1 " + CONFIG));
-        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().equals(Optional.empty()));
+        await().atMost(TIMEOUT).until(() -> fake.watch.problem().equals(Optional.empty()));
     }
 
     @Test
     void aMissingOneIsTroubleAndFoundLater() throws IOException {
         fake.isMissing(true);
-        fake.watch.want(true);
+        fake.watch.setWanted(true);
 
-        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isPresent());
-        assertThat(fake.watch.trouble().orElseThrow()).contains("ip_watch");
+        await().atMost(TIMEOUT).until(() -> fake.watch.problem().isPresent());
+        assertThat(fake.watch.problem().orElseThrow()).contains("ip_watch");
 
         fake.isMissing(false);
-        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isEmpty());
+        await().atMost(TIMEOUT).until(() -> fake.watch.problem().isEmpty());
     }
 
     @Test
     void aWatchOfAnotherVersionIsReported() throws IOException {
         fake.with("version", "2");
-        fake.watch.want(true);
+        fake.watch.setWanted(true);
 
-        await().atMost(TIMEOUT).until(() -> fake.watch.trouble().isPresent());
-        assertThat(fake.watch.trouble().orElseThrow())
+        await().atMost(TIMEOUT).until(() -> fake.watch.problem().isPresent());
+        assertThat(fake.watch.problem().orElseThrow())
                 .endsWith("ip_watch speaks version 2 of the protocol, and this flip version 1");
     }
 
@@ -233,13 +233,13 @@ class AddressWatchTest {
     void aWatchThatIsNotNeededEndsForGood() {
         runs();
 
-        fake.watch.want(false);
+        fake.watch.setWanted(false);
         long pid = Long.parseLong(fake.pids().get(0));
         await().atMost(TIMEOUT)
                 .until(() -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
 
-        assertThat(fake.watch.trouble()).isEmpty();
-        fake.watch.want(true);
+        assertThat(fake.watch.problem()).isEmpty();
+        fake.watch.setWanted(true);
         await().atMost(TIMEOUT).until(() -> fake.pids().size() == 2);
     }
 
@@ -256,17 +256,17 @@ class AddressWatchTest {
                             return true;
                         });
         try (AddressWatch watch = new AddressWatch(broken, folder)) {
-            watch.want(true);
+            watch.setWanted(true);
 
-            await().atMost(TIMEOUT).until(() -> watch.trouble().isPresent());
-            assertThat(watch.trouble().orElseThrow())
+            await().atMost(TIMEOUT).until(() -> watch.problem().isPresent());
+            assertThat(watch.problem().orElseThrow())
                     .isEqualTo(
                             "nobody here notices when another host claims an address: ip_watch is"
                                     + " not started: this host is out of processes or memory: free"
                                     + " some, or raise the limit of the agent");
 
             mended.countDown();
-            await().atMost(TIMEOUT).until(() -> watch.trouble().isEmpty());
+            await().atMost(TIMEOUT).until(() -> watch.problem().isEmpty());
         }
     }
 

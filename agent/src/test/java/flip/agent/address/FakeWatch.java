@@ -62,7 +62,7 @@ public final class FakeWatch implements AutoCloseable {
                         new DriverStarter("ip_watch", folders, folder)::startUnlocked,
                         POLL,
                         ANSWER_TIMEOUT);
-        watch.tells(told::add);
+        watch.setEventListener(told::add);
     }
 
     private void write() throws IOException {

@@ -31,7 +31,8 @@ class HostLookTest {
     @TempDir private Path folder;
 
     private Map<String, Event.Checked> lacking(String tool, String ipOfB) {
-        return HostLook.now(catalog(tool, ipOfB, "\"10.0.0.7\", \"10.0.0.8\""), A, OWN).lacking();
+        return HostLook.scanOnce(catalog(tool, ipOfB, "\"10.0.0.7\", \"10.0.0.8\""), A, OWN)
+                .lacking();
     }
 
     private Catalog catalog(String tool, String ipOfB, String data) {
@@ -94,9 +95,9 @@ class HostLookTest {
         CompletableFuture<HostLook.Found> found = new CompletableFuture<>();
 
         try (HostLook look = monitor(catalog, found)) {
-            look.begin(() -> false);
+            look.start(() -> false);
             assertThat(found).succeedsWithin(Duration.ofSeconds(10));
-            assertThat(look.troubles()).isEmpty();
+            assertThat(look.problems()).isEmpty();
         }
     }
 
@@ -119,7 +120,7 @@ class HostLookTest {
                 A,
                 OWN,
                 catalog,
-                HostLook.now(catalog, A, OWN),
+                HostLook.scanOnce(catalog, A, OWN),
                 drivers,
                 tool -> Optional.empty(),
                 found::complete);

@@ -23,7 +23,7 @@ public interface FakeAgent extends AdminSource {
     }
 
     @Override
-    default CompletableFuture<OrderAnswer> order(OrderRequest request) {
+    default CompletableFuture<OrderAnswer> execute(OrderRequest request) {
         throw refusal();
     }
 

@@ -77,7 +77,7 @@ final class InstantCluster implements ClusterAccess {
 
     /** Gives an order. Its fields have apostrophes for quotes. */
     OrderAnswer order(String fields) {
-        return desk.order(OrderRequest.of("{" + fields.replace('\'', '"') + "}")).join();
+        return desk.execute(OrderRequest.of("{" + fields.replace('\'', '"') + "}")).join();
     }
 
     /** Has a server keep its present keys, whatever is agreed later. */

@@ -45,7 +45,7 @@ class OrderDeskTest {
     }
 
     private static OrderAnswer order(OrderDesk desk, String fields) {
-        return desk.order(OrderRequest.of("{" + fields.replace('\'', '"') + "}")).join();
+        return desk.execute(OrderRequest.of("{" + fields.replace('\'', '"') + "}")).join();
     }
 
     @Test

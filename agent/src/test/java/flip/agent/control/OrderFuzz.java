@@ -35,7 +35,7 @@ public final class OrderFuzz {
     private static void give(InstantCluster cluster, String body) {
         ClusterConfig before = cluster.document.configuration();
         try {
-            Answers.write(cluster.desk.order(OrderRequest.of(body)).join());
+            Answers.write(cluster.desk.execute(OrderRequest.of(body)).join());
         } catch (IllegalArgumentException | CompletionException e) {
             Throwable refusal = e instanceof CompletionException ? e.getCause() : e;
             boolean isInWords =

@@ -44,7 +44,7 @@ class UnusualOrdersTest {
         Change first = cluster.keys.add(add, cluster.now(), draft());
         cluster.keys.add(add, cluster.now(), draft());
 
-        cluster.document = first.draft().finish("a test", "a key");
+        cluster.document = first.draft().build("a test", "a key");
 
         assertThat(cluster.keys.follow(cluster.now())).isTrue();
         assertThat(cluster.keys.report(cluster.now()).keys()).hasSize(2);
@@ -72,11 +72,11 @@ class UnusualOrdersTest {
         Order.Note over = new Order.Note("a test", 1, 2, "");
         cluster.document =
                 draft().keys(ImmutableList.of(own, "00000000"))
-                        .give(new Order(Order.Kind.PAUSE, "", "", "", over))
-                        .finish("a test", "a lost key");
+                        .add(new Order(Order.Kind.PAUSE, "", "", "", over))
+                        .build("a test", "a lost key");
 
         try (Upkeep upkeep = cluster.desk.upkeep()) {
-            upkeep.wake();
+            upkeep.scheduleReconcile();
 
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> !cluster.document.revision().isPaused());
@@ -200,7 +200,7 @@ class UnusualOrdersTest {
         String added = cluster.order("'command': 'key add'").undo().replace("flip key remove ", "");
         String own = cluster.document.revision().keyIds().get(0);
         cluster.document =
-                draft().keys(ImmutableList.of(own, added, added)).finish("a test", "twice");
+                draft().keys(ImmutableList.of(own, added, added)).build("a test", "twice");
 
         cluster.order("'command': 'key remove', 'key': '" + added + "'");
 
@@ -210,8 +210,7 @@ class UnusualOrdersTest {
     @Test
     void aServerThatJoinsWithTheRightKeyNoLongerDependsOnItsFile() {
         String own = cluster.settings.keys().values().get(0);
-        cluster.document =
-                draft().keys(ImmutableList.of(KeyRing.id(own))).finish("a test", "a key");
+        cluster.document = draft().keys(ImmutableList.of(KeyRing.id(own))).build("a test", "a key");
 
         assertThat(cluster.keys.follow(cluster.now())).isTrue();
 

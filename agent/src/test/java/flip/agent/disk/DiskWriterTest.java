@@ -142,7 +142,7 @@ class DiskWriterTest {
             await().atMost(TIMEOUT).until(() -> disk.attemptedAt.size() >= 6);
 
             assertThat(durable).isEmpty();
-            assertThat(writer.trouble().orElseThrow()).contains("no space left on device");
+            assertThat(writer.problem().orElseThrow()).contains("no space left on device");
             // The pauses are 5, 10, 20, 40 and then 40 ms again.
             assertThat(pauseBefore(1)).isBetween(Duration.ofMillis(5), TIMEOUT);
             assertThat(pauseBefore(4)).isBetween(Duration.ofMillis(40), TIMEOUT);
@@ -151,7 +151,7 @@ class DiskWriterTest {
             disk.broken = false;
 
             assertThat(nextDurable()).isEqualTo(1);
-            assertThat(writer.trouble()).isEmpty();
+            assertThat(writer.problem()).isEmpty();
         }
     }
 
@@ -180,16 +180,16 @@ class DiskWriterTest {
     @Test
     void aStalledDiskIsReportedAsTroubleUntilItAnswers() throws Exception {
         try (DiskWriter writer = writer(loop)) {
-            assertThat(writer.trouble()).isEmpty();
+            assertThat(writer.problem()).isEmpty();
             writer.submit(1, new byte[] {11});
 
-            await().atMost(TIMEOUT).until(() -> writer.trouble().isPresent());
-            assertThat(writer.trouble().orElseThrow())
+            await().atMost(TIMEOUT).until(() -> writer.problem().isPresent());
+            assertThat(writer.problem().orElseThrow())
                     .startsWith("the disk does not answer: writing promise has taken 0.");
 
             disk.permits.release(1);
             assertThat(nextDurable()).isEqualTo(1);
-            assertThat(writer.trouble()).isEmpty();
+            assertThat(writer.problem()).isEmpty();
         }
     }
 

@@ -132,7 +132,8 @@ public final class DriverFuzz {
         }
 
         void askOf(Supervisor<Driver> driver) {
-            driver.tell(it -> it.run(run, this::ended, reason -> lost(reason), System.nanoTime()));
+            driver.update(
+                    it -> it.run(run, this::ended, reason -> lost(reason), System.nanoTime()));
         }
 
         private void ended(RunOutcome runOutcome) {
@@ -208,7 +209,7 @@ public final class DriverFuzz {
                         new DriverTimeouts(LONG, LONG, DriverProcess.GRACE),
                         threads);
         long now = System.nanoTime();
-        driver.tell(it -> it.renew(SYSTEM, now + LONG.toNanos(), now));
+        driver.update(it -> it.renew(SYSTEM, now + LONG.toNanos(), now));
         // The clock is asked for first, as 1; these are then 2 to 5.
         List<Asked> all =
                 List.of(
@@ -220,7 +221,7 @@ public final class DriverFuzz {
         allAsked.countDown();
         process.waitFor();
         driver.close(Driver::close);
-        threads.end(); // With all that it would still do.
+        threads.shutdown(); // With all that it would still do.
         all.forEach(Asked::check);
     }
 
@@ -234,10 +235,10 @@ public final class DriverFuzz {
                     return new DriverProcess(process, Optional.empty());
                 };
         try (AddressWatch watch = new AddressWatch(starter, LONG, LONG)) {
-            watch.tells(Limits::tell);
-            watch.want(true);
+            watch.setEventListener(Limits::tell);
+            watch.setWanted(true);
             watch.watch(SYSTEM, "a", "{}");
-            watch.ask(SYSTEM, "d", "{}", hardware -> answers.incrementAndGet());
+            watch.probe(SYSTEM, "d", "{}", hardware -> answers.incrementAndGet());
             watch.renew(LONG);
             allAsked.countDown();
             process.waitFor();

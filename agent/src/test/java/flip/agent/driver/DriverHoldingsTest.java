@@ -39,7 +39,7 @@ class DriverHoldingsTest {
         takes("ip", "two");
         takes("other", "three");
 
-        assertThat(held.said(new DriverMessage.Released("ip"))).isTrue();
+        assertThat(held.handle(new DriverMessage.Released("ip"))).isTrue();
 
         assertThat(lost).containsOnlyKeys("one", "two");
         assertThat(held.isEmpty()).isFalse();
@@ -52,7 +52,7 @@ class DriverHoldingsTest {
         takes("ip", "two");
         takes("other", "three");
 
-        assertThat(held.said(new DriverMessage.Unreleased("ip", "one", "it is busy"))).isTrue();
+        assertThat(held.handle(new DriverMessage.Unreleased("ip", "one", "it is busy"))).isTrue();
 
         assertThat(lost)
                 .containsOnlyKeys("one", "two")

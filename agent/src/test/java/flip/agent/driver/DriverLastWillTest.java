@@ -43,7 +43,7 @@ class DriverLastWillTest {
                                 folder,
                                 new DriverTimeouts(TIMEOUT, REPLY_TIMEOUT, FakeDriver.EXIT_TIMEOUT))
                         .with("words", "will");
-        fake.drivers.tell(events::add);
+        fake.drivers.setListener(events::add);
         fake.lease("ip", Duration.ofHours(1));
     }
 
@@ -195,7 +195,7 @@ class DriverLastWillTest {
         int heard = fake.heard().size();
         fake.drivers.handOver(NAME, WILL);
 
-        fake.drivers.endTakenIn(NAME);
+        fake.drivers.acknowledgeExit(NAME);
         assertThat(fake.alive("ip", "2")).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.heard().subList(heard, fake.heard().size()))
                 .containsExactly("alive ip 2 {\"a\":1}");
@@ -232,7 +232,7 @@ class DriverLastWillTest {
         isReady();
         Queue<Event> others = new ConcurrentLinkedQueue<>();
 
-        fake.drivers.tell(others::add);
+        fake.drivers.setListener(others::add);
 
         assertThat(others).containsExactly(READY);
     }

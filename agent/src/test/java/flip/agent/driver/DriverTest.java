@@ -27,7 +27,7 @@ class DriverTest {
 
     @BeforeEach
     void isWanted() {
-        driver.want(true, ANSWER_TIMEOUT);
+        driver.setWanted(true, ANSWER_TIMEOUT);
     }
 
     /** Passes that time, and returns what is to be done then. */
@@ -50,14 +50,14 @@ class DriverTest {
 
     private void answers(long request, String rest) {
         assertThat(
-                        driver.heard(
+                        driver.onMessage(
                                 new DriverMessage.Answer(request, DriverMessage.Verdict.OK, rest),
                                 now))
                 .isTrue();
     }
 
     private void isReady() {
-        driver.greeted("", now);
+        driver.onHello("", now);
         assertThat(now()).containsExactly(new Order.Tell("1 clock"));
         answers(1, "5000");
         assertThat(now()).containsExactly(new Order.Ready());
@@ -164,8 +164,8 @@ class DriverTest {
         assertThat(after(Duration.ofMillis(5100))).hasSize(1);
         assertThat(looks(4)).isEmpty();
 
-        driver.gone("it is gone");
-        driver.greeted("", now);
+        driver.onExit("it is gone");
+        driver.onHello("", now);
 
         assertThat(now()).containsExactly(new Order.Tell("3 clock"));
         assertThat(looks(5)).isEmpty();
@@ -173,7 +173,7 @@ class DriverTest {
 
     @Test
     void theFirstClockHasFiveLooksOfASecond() {
-        driver.greeted("", now);
+        driver.onHello("", now);
         assertThat(now()).hasSize(1);
 
         for (int second = 1; second < 5; second++) {
@@ -186,11 +186,11 @@ class DriverTest {
     @Test
     void aRunThatWaitsTooLongFailsWithTheReasonWhyTheDriverIsNotReady() {
         run(Verb.DOWN);
-        assertThat(driver.need()).isEqualTo(Need.RUN_SOON);
+        assertThat(driver.demand()).isEqualTo(Need.RUN_SOON);
 
         assertThat(after(LONG)).isEmpty();
 
         assertThat(told).hasSize(1).first().asString().contains("it is not ready");
-        assertThat(driver.need()).isEqualTo(Need.RUN);
+        assertThat(driver.demand()).isEqualTo(Need.RUN);
     }
 }

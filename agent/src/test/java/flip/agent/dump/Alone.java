@@ -101,7 +101,7 @@ final class Alone implements World {
     }
 
     @Override
-    public void tell(Notice notice) {}
+    public void publish(Notice notice) {}
 
     @Override
     public void ended(NodeExit nodeExit) {}

@@ -224,7 +224,7 @@ final class House implements World {
     public void defend(String system, String datum) {}
 
     @Override
-    public void tell(Notice notice) {
+    public void publish(Notice notice) {
         Limits.tell(notice.sentence());
     }
 

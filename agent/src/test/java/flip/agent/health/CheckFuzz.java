@@ -49,7 +49,7 @@ public final class CheckFuzz {
     }
 
     private static Optional<String> failure(String scheme, byte[] answer) throws IOException {
-        CompletableFuture<Boolean> answered = Threads.later(() -> isAnswered(answer));
+        CompletableFuture<Boolean> answered = Threads.supplyAsync(() -> isAnswered(answer));
         try {
             return HttpGet.failure(URI.create(scheme + "://127.0.0.1:" + TARGET.getLocalPort()));
         } finally {

@@ -125,7 +125,7 @@ class HttpsChecksTest {
     private CompletableFuture<Optional<String>> ask(
             String host, ServerSocket server, Duration timeout) {
         assertThat(checks.prepare()).isEmpty();
-        return Threads.later(
+        return Threads.supplyAsync(
                 () -> checks.failure("https://" + host + ":" + server.getLocalPort(), timeout));
     }
 

@@ -66,8 +66,8 @@ class PluginsTest {
         plugins.add("hung", new Hearing("hung", end::join));
         plugins.add("sound", new Hearing("sound", heard::incrementAndGet));
 
-        plugins.tell(it -> it.happened("web", "x", true));
-        plugins.tell(it -> it.happened("web", "x", false));
+        plugins.publish(it -> it.happened("web", "x", true));
+        plugins.publish(it -> it.happened("web", "x", false));
 
         await().until(() -> heard.get() == 2 && !plugins.problems().isEmpty());
         assertThat(plugins.problems()).singleElement().asString().contains("bad (listener)");

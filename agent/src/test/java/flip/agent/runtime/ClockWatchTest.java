@@ -16,14 +16,14 @@ class ClockWatchTest {
     @Test
     void eachJumpIsReportedOnceByTheEndOfTheLease() {
         try (ClockWatch watch = new ClockWatch(clock, jumps::incrementAndGet)) {
-            watch.lookWithin(Duration.ofDays(1));
+            watch.pollWithin(Duration.ofDays(1));
 
             wallNanos.addAndGet(Duration.ofMillis(21).toNanos());
-            watch.lookWithin(Duration.ofMillis(20));
+            watch.pollWithin(Duration.ofMillis(20));
             await().until(() -> jumps.get() == 1);
 
             wallNanos.addAndGet(Duration.ofHours(1).toNanos());
-            watch.lookWithin(Duration.ofMillis(20));
+            watch.pollWithin(Duration.ofMillis(20));
             await().until(() -> jumps.get() == 2);
         }
     }

@@ -88,7 +88,7 @@ class HeldUpAliveTest {
                             .until(() -> Files.exists(folder.resolve("ask")));
                     Files.writeString(done, ""); // The start sweep has run down.
 
-                    running.tell(new Event.Leave());
+                    running.submit(new Event.Leave());
 
                     running.nodeExit().get(OneNode.BOUND_SECONDS, SECONDS);
                 });

@@ -141,8 +141,8 @@ class InboxTest {
                     NodeLoop loop = running.node();
                     loop.execute(
                             () -> {
-                                events.forEach(loop::tell);
-                                loop.tell(new Event.Leave());
+                                events.forEach(loop::submit);
+                                loop.submit(new Event.Leave());
                             });
                     running.nodeExit().get(OneNode.BOUND_SECONDS, TimeUnit.SECONDS);
                 });

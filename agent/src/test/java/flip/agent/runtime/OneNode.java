@@ -85,7 +85,7 @@ public final class OneNode {
                         new ThisHost(settings, programs::find),
                         link,
                         new ClusterKeys(settings, link));
-        agreedToo = desk.upkeep()::wake;
+        agreedToo = desk.upkeep()::scheduleReconcile;
         return desk;
     }
 

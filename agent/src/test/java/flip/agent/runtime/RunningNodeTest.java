@@ -33,7 +33,7 @@ class RunningNodeTest {
         assertThat(
                         brokenBy(
                                 running ->
-                                        running.tell(
+                                        running.submit(
                                                 new Event.ConfigRead("which is read by a class"))))
                 .isInstanceOf(NoClassDefFoundError.class);
     }

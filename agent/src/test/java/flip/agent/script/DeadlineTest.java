@@ -16,7 +16,7 @@ class DeadlineTest {
 
     @AfterEach
     void end() {
-        threads.end();
+        threads.shutdown();
     }
 
     @ParameterizedTest

@@ -119,7 +119,7 @@ class EndingRunsTest {
             out.set(true);
             for (int i = 0; i < 10; i++) { // More than it has threads: the last holds up its timer.
                 Future<?> unused =
-                        threads.after(
+                        threads.schedule(
                                 Duration.ZERO, () -> Uninterruptibles.awaitUninterruptibly(looked));
             }
         }

@@ -42,7 +42,7 @@ class ScriptExecutionTest {
     @AfterEach
     void close() {
         goOn.countDown();
-        threads.end();
+        threads.shutdown();
         pipes.delete();
         scripts.close();
     }
@@ -178,7 +178,7 @@ class ScriptExecutionTest {
 
         // Nothing of it is left that could still say so but what is due within a second.
         CountDownLatch after = new CountDownLatch(1);
-        assertThat(threads.after(Duration.ofMillis(1500), after::countDown)).isNotNull();
+        assertThat(threads.schedule(Duration.ofMillis(1500), after::countDown)).isNotNull();
         assertThat(after.await(30, SECONDS)).isTrue();
         assertThat(givenUp).isEmpty();
     }

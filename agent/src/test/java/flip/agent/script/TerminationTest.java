@@ -27,7 +27,7 @@ class TerminationTest {
      */
     @Test
     void callbacksRunWithoutTheLockWhileTheAgentEnds() {
-        threads.end();
+        threads.shutdown();
 
         termination.begin(Duration.ofHours(1));
 
@@ -36,7 +36,7 @@ class TerminationTest {
 
     @Test
     void noProcessIsEndedAfterTheEndOfTheRun() {
-        threads.end();
+        threads.shutdown();
         termination.over();
 
         termination.begin(Duration.ZERO);

@@ -102,7 +102,7 @@ final class Arena {
                         + ": "
                         + what
                         + "\n"
-                        + lab.timeline().tell(since)
-                        + contender.tell());
+                        + lab.timeline().describe(since)
+                        + contender.diagnostics());
     }
 }

@@ -79,7 +79,8 @@ final class Crowd implements AutoCloseable {
         for (String voter : file.serverIds().stream().limit(VOTERS).toList()) {
             while (!isAllUp(voter)) {
                 if (since(begin).compareTo(TIMEOUT) > 0) {
-                    throw new IllegalStateException("not all servers are up\n" + agents.tell());
+                    throw new IllegalStateException(
+                            "not all servers are up\n" + agents.diagnostics());
                 }
                 Arena.letPass(POLL_PERIOD);
             }
@@ -166,7 +167,7 @@ final class Crowd implements AutoCloseable {
     private long awaitAnswer(long after, String notFrom) {
         return lab.answers()
                 .await(Contender.ADDRESS, after, it -> !it.host().equals(notFrom), TIMEOUT)
-                .orElseThrow(() -> new IllegalStateException("no answer\n" + agents.tell()))
+                .orElseThrow(() -> new IllegalStateException("no answer\n" + agents.diagnostics()))
                 .at();
     }
 

@@ -95,8 +95,8 @@ final class Flip implements Contender {
     }
 
     @Override
-    public String tell() {
-        return Contenders.tell(running);
+    public String diagnostics() {
+        return Contenders.diagnostics(running);
     }
 
     @Override

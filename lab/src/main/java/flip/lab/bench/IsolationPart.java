@@ -100,8 +100,8 @@ record IsolationPart(int runs) implements Part {
                                 + ": the client does not reach one server within "
                                 + TIMEOUT
                                 + " of the heal\n"
-                                + arena.lab().timeline().tell(healed)
-                                + arena.contender().tell());
+                                + arena.lab().timeline().describe(healed)
+                                + arena.contender().diagnostics());
             }
         }
     }

@@ -65,8 +65,8 @@ public final class Checks {
     }
 
     /** The node of that server gave notice of something. */
-    public void told(ServerId server, Notice notice) {
-        each(invariant -> invariant.told(server, notice));
+    public void onNotice(ServerId server, Notice notice) {
+        each(invariant -> invariant.onNotice(server, notice));
     }
 
     /** The node handed this message to the network. */
@@ -99,8 +99,8 @@ public final class Checks {
     }
 
     /** A driver sends the last will of that server, which names that incarnation. */
-    public void willed(ServerId server, Incarnation incarnation) {
-        each(invariant -> invariant.willed(server, incarnation));
+    public void onLastWill(ServerId server, Incarnation incarnation) {
+        each(invariant -> invariant.onLastWill(server, incarnation));
     }
 
     /** The reason why that server could not release its data has been over for the guard. */

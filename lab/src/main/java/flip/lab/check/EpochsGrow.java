@@ -39,7 +39,7 @@ final class EpochsGrow implements Invariant {
     }
 
     @Override
-    public void told(ServerId server, Notice notice) {
+    public void onNotice(ServerId server, Notice notice) {
         if (notice instanceof Notice.Installed installed) {
             View view = installed.view();
             // A process that starts installs the view of its state file once more.

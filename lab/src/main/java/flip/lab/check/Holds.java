@@ -35,17 +35,17 @@ public final class Holds {
     }
 
     /** From now on, nobody can run {@code down} for that thing. */
-    public void hinder(ServerId server, DatumName datum, Hindrance why) {
+    public void blockRelease(ServerId server, DatumName datum, Hindrance why) {
         of(server, datum).ifPresent(hold -> hold.hinder(why));
     }
 
     /** From now on, nobody can run {@code down} for anything on that server. */
-    public void hinder(ServerId server, Hindrance why) {
+    public void blockRelease(ServerId server, Hindrance why) {
         byServer(server).forEach(hold -> hold.hinder(why));
     }
 
     /** From now on, nobody can run {@code down} for what scripts acquired on that server. */
-    public void hinderScripts(ServerId server, Hindrance why) {
+    public void blockScripts(ServerId server, Hindrance why) {
         byServer(server).stream()
                 .filter(hold -> !hold.isDriven())
                 .forEach(hold -> hold.hinder(why));

@@ -18,7 +18,7 @@ public interface Invariant {
     default void started(ServerId server) {}
 
     /** The node of that server gave notice of something. */
-    default void told(ServerId server, Notice notice) {}
+    default void onNotice(ServerId server, Notice notice) {}
 
     /** The node handed this message to the network. */
     default void sent(ServerId server, ServerId to, Message message) {}
@@ -42,7 +42,7 @@ public interface Invariant {
     default void contested(ServerId server, DatumName datum, NodeStatus before, NodeStatus after) {}
 
     /** A driver sends the last will of that server, which names that incarnation. */
-    default void willed(ServerId server, Incarnation incarnation) {}
+    default void onLastWill(ServerId server, Incarnation incarnation) {}
 
     /** The reason why that server could not release its data has been over for the guard. */
     default void excusesEnd(ServerId server) {}

@@ -38,7 +38,7 @@ final class LeaseIsOver implements Invariant {
      * nothing, because a server acts only on views that it knows.
      */
     @Override
-    public void told(ServerId server, Notice notice) {
+    public void onNotice(ServerId server, Notice notice) {
         if (notice instanceof Notice.IncarnationStarted) {
             for (Hold hold : truth.holds().byServer(server)) {
                 boolean isOver =
@@ -57,7 +57,7 @@ final class LeaseIsOver implements Invariant {
      * A last will proves the same for all incarnations below the one that it names, and for ever.
      */
     @Override
-    public void willed(ServerId server, Incarnation incarnation) {
+    public void onLastWill(ServerId server, Incarnation incarnation) {
         willed.merge(new Disk(server, incarnation.identity()), incarnation.number(), Math::max);
         for (Hold hold : truth.holds().byServer(server)) {
             if (incarnation.isAfter(hold.incarnation())) {

@@ -30,7 +30,7 @@ final class OneViewPerEpoch implements Invariant {
     }
 
     @Override
-    public void told(ServerId server, Notice notice) {
+    public void onNotice(ServerId server, Notice notice) {
         if (notice instanceof Notice.Installed installed && installed.view().isFormed()) {
             View view = installed.view();
             View other = actedOn.putIfAbsent(new Place(view.clusterId(), view.epoch()), view);

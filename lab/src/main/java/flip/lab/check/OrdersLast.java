@@ -64,7 +64,7 @@ public final class OrdersLast implements Invariant {
     }
 
     @Override
-    public void told(ServerId server, Notice notice) {
+    public void onNotice(ServerId server, Notice notice) {
         if (notice instanceof Notice.ProposalEnded ended
                 && ended.outcome() == Notice.ProposalEnded.Outcome.CONFIRMED) {
             confirmed++;
@@ -93,7 +93,7 @@ public final class OrdersLast implements Invariant {
                         .anyMatch(
                                 it ->
                                         it.find(run.datum()).isPresent()
-                                                && it.bar(server).isPresent())) {
+                                                && it.blockingConstraint(server).isPresent())) {
             throw new Violation(
                     "I14", server + " starts alive of " + run.datum() + " against an order");
         }

@@ -81,7 +81,7 @@ final class QuorumAgreed implements Invariant {
     }
 
     @Override
-    public void told(ServerId server, Notice notice) {
+    public void onNotice(ServerId server, Notice notice) {
         if (notice instanceof Notice.Voted voted && voted.vote() instanceof Vote.Agreed) {
             voted(server, voted);
         } else if (notice instanceof Notice.Accepted accepted) {
@@ -110,7 +110,7 @@ final class QuorumAgreed implements Invariant {
     }
 
     @Override
-    public void willed(ServerId server, Incarnation incarnation) {
+    public void onLastWill(ServerId server, Incarnation incarnation) {
         lived.computeIfAbsent(server, unknown -> new TreeMap<>())
                 .merge(incarnation.identity(), incarnation.number(), Math::max);
     }

@@ -19,17 +19,17 @@ public final class Stability implements Invariant {
     Stability() {}
 
     /** Notes that these servers have converged, and that no more faults come. */
-    public void quiet(Collection<ServerId> servers) {
+    public void expectStable(Collection<ServerId> servers) {
         quiet = ImmutableSet.copyOf(servers);
     }
 
     /** There may be faults again. */
-    public void loud() {
+    public void allowChanges() {
         quiet = ImmutableSet.of();
     }
 
     @Override
-    public void told(ServerId server, Notice notice) {
+    public void onNotice(ServerId server, Notice notice) {
         if (!quiet.contains(server)) {
             return;
         }

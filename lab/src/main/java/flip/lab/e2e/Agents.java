@@ -192,7 +192,7 @@ public final class Agents implements AutoCloseable {
     }
 
     /** Latest output of each agent, for the report of a failed test. */
-    public String tell() {
+    public String diagnostics() {
         StringBuilder text = new StringBuilder();
         running.forEach(
                 (name, daemon) -> {

@@ -126,7 +126,7 @@ public final class Timeline {
     }
 
     /** The changes since a moment, a line each, in milliseconds after it. */
-    public String tell(long since) {
+    public String describe(long since) {
         StringBuilder text = new StringBuilder();
         for (Change change : since(since)) {
             text.append(

@@ -31,9 +31,11 @@ record CellRun(Duration phase, Measured measured, Optional<String> evidence) {
             Measured measured = Measured.of(testbed, cell.noticed(), began, ended, calm);
             boolean broken = cell.requirements(setup).stream().anyMatch(measured::breaks);
             return new CellRun(
-                    phase, measured, broken ? Optional.of(testbed.tell(began)) : Optional.empty());
+                    phase,
+                    measured,
+                    broken ? Optional.of(testbed.diagnostics(began)) : Optional.empty());
         } catch (RuntimeException e) {
-            throw new IllegalStateException(e.getMessage() + "\n" + testbed.tell(began), e);
+            throw new IllegalStateException(e.getMessage() + "\n" + testbed.diagnostics(began), e);
         }
     }
 }

@@ -153,7 +153,7 @@ final class FlipCluster implements Subject {
     }
 
     @Override
-    public String tell() {
+    public String diagnostics() {
         StringBuilder text = new StringBuilder();
         running.forEach(
                 (server, agent) -> {

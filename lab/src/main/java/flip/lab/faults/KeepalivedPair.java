@@ -76,8 +76,8 @@ final class KeepalivedPair implements Subject {
     }
 
     @Override
-    public String tell() {
-        return keepalived.tell();
+    public String diagnostics() {
+        return keepalived.diagnostics();
     }
 
     @Override

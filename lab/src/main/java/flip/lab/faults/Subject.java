@@ -34,7 +34,7 @@ interface Subject extends AutoCloseable {
     boolean isWhole();
 
     /** Output of the program since its start, for the report of a failure. */
-    String tell();
+    String diagnostics();
 
     @Override
     void close();

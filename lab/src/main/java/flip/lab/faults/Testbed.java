@@ -75,7 +75,7 @@ final class Testbed implements AutoCloseable {
                 testbed.startAll();
             } catch (RuntimeException e) {
                 IllegalStateException told =
-                        new IllegalStateException("does not start\n" + testbed.tell(0), e);
+                        new IllegalStateException("does not start\n" + testbed.diagnostics(0), e);
                 testbed.closeSubjectAndInquiry();
                 throw told;
             }
@@ -330,10 +330,10 @@ final class Testbed implements AutoCloseable {
     }
 
     /** Everything that was seen since that moment. */
-    String tell(long since) {
+    String diagnostics(long since) {
         return "addresses, in ms after the fault began:\n"
-                + lab.timeline().tell(since)
-                + subject.tell();
+                + lab.timeline().describe(since)
+                + subject.diagnostics();
     }
 
     private void closeSubjectAndInquiry() {

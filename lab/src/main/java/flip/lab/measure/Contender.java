@@ -47,7 +47,7 @@ public interface Contender extends AutoCloseable {
     long alarms();
 
     /** Latest output, for the report of a failed round. */
-    String tell();
+    String diagnostics();
 
     @Override
     void close();

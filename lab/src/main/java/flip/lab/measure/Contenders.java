@@ -34,7 +34,7 @@ public final class Contenders {
                 .reduce(daemon.footprint(), Footprint::plus);
     }
 
-    public static String tell(Map<String, Daemon> running) {
+    public static String diagnostics(Map<String, Daemon> running) {
         StringBuilder text = new StringBuilder();
         running.forEach(
                 (host, daemon) -> {

@@ -180,8 +180,8 @@ public final class Keepalived implements Contender {
     }
 
     @Override
-    public String tell() {
-        return Contenders.tell(running);
+    public String diagnostics() {
+        return Contenders.diagnostics(running);
     }
 
     @Override

@@ -46,7 +46,7 @@ final class Soak {
                             came(report);
                             return System.nanoTime() - began < length.toNanos();
                         });
-        tell();
+        printProgress();
         return all;
     }
 
@@ -57,11 +57,11 @@ final class Soak {
             minimise(report);
         }
         if (System.nanoTime() - toldAt >= REPORT_PERIOD.toNanos()) {
-            tell();
+            printProgress();
         }
     }
 
-    private void tell() {
+    private void printProgress() {
         toldAt = System.nanoTime();
         out.println(Totals.words(reports, (toldAt - began) / 1_000_000));
     }

@@ -128,7 +128,7 @@ final class Chaos {
     private void happen(Fault fault) {
         counts.merge(fault, 1L, Long::sum);
         SimHost host = cluster.hosts().get(random.nextInt(cluster.hosts().size()));
-        tell(fault, host);
+        log(fault, host);
         switch (fault) {
             case ONE_WAY -> oneWay(host.id(), other(host).id());
             case PARTITION -> partition(sides());
@@ -161,8 +161,8 @@ final class Chaos {
         }
     }
 
-    private void tell(Fault fault, SimHost host) {
-        simulation.trace().tell(simulation.nowNanos(), "!", () -> fault + " " + host.id());
+    private void log(Fault fault, SimHost host) {
+        simulation.trace().log(simulation.nowNanos(), "!", () -> fault + " " + host.id());
         simulation.trace().count(simulation.nowNanos(), fault.name().hashCode());
     }
 
@@ -379,7 +379,7 @@ final class Chaos {
     /** Ends all faults, except for servers that are left out on purpose. */
     void end() {
         era++;
-        simulation.trace().tell(simulation.nowNanos(), "!", () -> "calm");
+        simulation.trace().log(simulation.nowNanos(), "!", () -> "calm");
         cluster.network().mendAll();
         cluster.network().weather(Weather.HEALTHY);
         Habits habits = Habits.good(cluster.guard().toNanos());

@@ -145,7 +145,7 @@ final class Cluster implements Truth, Surroundings {
 
     /** An operator writes another configuration, and has it read on that host. */
     void offer(SimHost host, Layout changed) {
-        simulation.trace().tell(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
+        simulation.trace().log(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
         layout = changed;
         Duration span = changed.timing().longestBinding();
         guard = guard.compareTo(changed.timing().guard()) < 0 ? guard : changed.timing().guard();
@@ -200,7 +200,7 @@ final class Cluster implements Truth, Surroundings {
     @Override
     public Core process(SimHost host, CatalogReader reading, Moment now, RandomGenerator random) {
         desk.started(host);
-        return maker.make(
+        return maker.create(
                 host.id(),
                 reading.read(reader.first(host.file()).configuration().text()),
                 reading,

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  */
 @FunctionalInterface
 interface CoreMaker {
-    Core make(
+    Core create(
             ServerId self,
             Catalog file,
             CatalogReader reader,

@@ -51,11 +51,11 @@ final class Desk {
         try {
             next =
                     change.apply(new Draft(from.get(), host.status().orElseThrow().view()))
-                            .finish(host.id().value(), "at " + simulation.nowNanos());
+                            .build(host.id().value(), "at " + simulation.nowNanos());
         } catch (IllegalArgumentException refusal) {
             simulation
                     .trace()
-                    .tell(
+                    .log(
                             simulation.nowNanos(),
                             host.id(),
                             () -> "refuses: " + refusal.getMessage());
@@ -66,7 +66,7 @@ final class Desk {
         checks.orders().drafted(reader.read(text).configuration().configVersion(), base);
         simulation
                 .trace()
-                .tell(
+                .log(
                         simulation.nowNanos(),
                         host.id(),
                         () ->
@@ -82,7 +82,7 @@ final class Desk {
         host.file(file);
         host.deliver(new Event.ConfigRead(reader.first(file).configuration().text()));
         if (following.add(host.id())) {
-            look(host);
+            reconcile(host);
         }
     }
 
@@ -104,11 +104,11 @@ final class Desk {
     /** Proposes the file of that host, until it or a newer one is in force. */
     private void followFile(SimHost host) {
         if (following.add(host.id())) {
-            simulation.after(PERIOD_NANOS, () -> look(host));
+            simulation.after(PERIOD_NANOS, () -> reconcile(host));
         }
     }
 
-    private void look(SimHost host) {
+    private void reconcile(SimHost host) {
         following.remove(host.id());
         if (!host.isRunning()) {
             return;

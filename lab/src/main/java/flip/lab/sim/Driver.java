@@ -79,7 +79,7 @@ final class Driver {
         runs = new DriverRuns(agent::deliver);
         Excuses excuses = new Excuses(server, simulation, surroundings, checks, holds);
         has = new DriverStock(server, holds, scripts, random, excuses);
-        leases = new LeaseEnds(simulation, clock, this::look);
+        leases = new LeaseEnds(simulation, clock, this::releaseExpired);
         will = new HandedWill(server, simulation, surroundings, checks);
         process = new SimDriverProcess(simulation, clock);
     }
@@ -116,7 +116,7 @@ final class Driver {
         if (process.is(SimDriverPhase.READY)) {
             beginWhatWaits();
         }
-        look();
+        releaseExpired();
     }
 
     /** The agent is gone, for whatever reason. */
@@ -390,7 +390,7 @@ final class Driver {
     /**
      * Releases what has no lease any more. If nothing is left, the process ends with the last will.
      */
-    private void look() {
+    private void releaseExpired() {
         if (!process.is(SimDriverPhase.READY) || clock.isAsleep()) {
             return;
         }

@@ -31,12 +31,12 @@ final class Excuses {
 
     /** From now on, nobody can run {@code down} for what the server holds. */
     void begins(Hindrance why) {
-        holds.hinder(server, why);
+        holds.blockRelease(server, why);
     }
 
     /** From now on, nobody can run {@code down} for what scripts acquired. */
     void beginsOfScripts(Hindrance why) {
-        holds.hinderScripts(server, why);
+        holds.blockScripts(server, why);
     }
 
     /** The reason is gone. */
@@ -47,7 +47,7 @@ final class Excuses {
 
     /** From now on, nobody can run {@code down} for these things. */
     void begins(Hindrance why, Collection<DatumName> things) {
-        things.forEach(datum -> holds.hinder(server, datum, why));
+        things.forEach(datum -> holds.blockRelease(server, datum, why));
     }
 
     /** The reason is gone. */

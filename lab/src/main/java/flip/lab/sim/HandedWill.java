@@ -85,10 +85,10 @@ final class HandedWill {
 
     private void say(LastWillMessages last) {
         Header header = last.messages().values().iterator().next().header();
-        checks.willed(server, new Incarnation(header.identity(), header.incarnation()));
+        checks.onLastWill(server, new Incarnation(header.identity(), header.incarnation()));
         simulation
                 .trace()
-                .tell(
+                .log(
                         simulation.nowNanos(),
                         server,
                         () -> "last will: life " + header.incarnation() + " wants out");

@@ -22,7 +22,7 @@ final class Network {
     /** Decides on the fate of messages, in a scenario made by hand. */
     @FunctionalInterface
     interface Judge {
-        Fate judge(ServerId from, ServerId to, Message message);
+        Fate decide(ServerId from, ServerId to, Message message);
     }
 
     /** Receiver of messages. */
@@ -59,7 +59,7 @@ final class Network {
         bytes += packet.length;
         largest = Math.max(largest, packet.length);
         simulation.trace().count(simulation.nowNanos(), Arrays.hashCode(packet));
-        if (judge.judge(from, to, message) == Fate.DROP) {
+        if (judge.decide(from, to, message) == Fate.DROP) {
             return;
         }
         if (isCut(from, to) || random.nextDouble() < weather.loss()) {

@@ -75,7 +75,7 @@ final class Operator {
         lost.removeAll(kept);
         returning = 0;
         lost.forEach(cluster::turnOff);
-        look();
+        poll();
     }
 
     /** Voters of the newest file, and of the view of that server. A recovery names all of them. */
@@ -120,7 +120,7 @@ final class Operator {
     /**
      * Repeats the recovery order until a new cluster has formed. Then the lost servers come back.
      */
-    private void look() {
+    private void poll() {
         long span = cluster.longestBinding().toNanos();
         if (returning == 0 && isFormedAnew()) {
             List<ServerId> back = new ArrayList<>(lost);
@@ -135,7 +135,7 @@ final class Operator {
         if (random.nextInt(3) != 0) {
             say();
         }
-        cluster.simulation().after(span / 4 + random.nextLong(span), this::look);
+        cluster.simulation().after(span / 4 + random.nextLong(span), this::poll);
     }
 
     /**

@@ -43,7 +43,7 @@ final class Orders {
     private Draft anyOrder(Draft draft) {
         Order.Kind kind = any(List.of(Order.Kind.values()));
         if (random.nextInt(3) == 0 || (kind == Order.Kind.PAUSE && random.nextBoolean())) {
-            return draft.end(it -> it.kind() == kind || it.kind() == Order.Kind.PAUSE);
+            return draft.removeIf(it -> it.kind() == kind || it.kind() == Order.Kind.PAUSE);
         }
         if (random.nextInt(8) == 0) {
             return draft.keys(ImmutableList.of("key" + random.nextInt(3)));
@@ -52,7 +52,7 @@ final class Orders {
         String server = any(system.servers()).value();
         String group = any(system.groups()).name();
         Order.Note note = new Order.Note("operator", cluster.elapsed().toMillis(), 0, "");
-        return draft.give(
+        return draft.add(
                 switch (kind) {
                     case DRAIN -> new Order(kind, server, "", "", note);
                     case BAN ->
@@ -104,7 +104,7 @@ final class Orders {
             cluster.desk()
                     .propose(
                             any(cluster.hosts()),
-                            draft -> draft.end(it -> it.kind() == Order.Kind.PAUSE));
+                            draft -> draft.removeIf(it -> it.kind() == Order.Kind.PAUSE));
         }
         return paused;
     }

@@ -93,7 +93,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
             return;
         }
         life++;
-        tell("starts" + (disk.persistentState().isEmpty() ? " with an empty disk" : ""));
+        log("starts" + (disk.persistentState().isEmpty() ? " with an empty disk" : ""));
         checks.started(id);
         RandomGenerator chance = simulation.random("node " + id + " " + life);
         AddressBook book = new AddressBook(surroundings.reader(), file);
@@ -108,7 +108,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     /** The host crashes. What it held is gone, and what was durable stays. */
     void crash() {
-        tell("crashes");
+        log("crashes");
         drivers.crash();
         clock.boot(simulation.nowNanos(), random);
         stop();
@@ -118,7 +118,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     /** The process is killed. The host still holds what it held. */
     void kill() {
-        tell("is killed");
+        log("is killed");
         scripts.kill();
         stop();
         excuses.beginsOfScripts(Hindrance.KILL);
@@ -127,7 +127,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** The service manager releases everything that a dead process left. */
     void release() {
         if (core.isEmpty()) {
-            tell("is released by the service manager");
+            log("is released by the service manager");
             holds.wipe(id);
         }
     }
@@ -151,7 +151,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     /** The disk is lost. Only while no process runs. */
     void loseDisk() {
-        tell("loses its disk");
+        log("loses its disk");
         disk.wipe();
         simWorld.forgetDisk();
     }
@@ -189,7 +189,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         drivers.agentResumes(); // What they say waits behind what they said before.
         paused = false;
         List<Event> waited = inbox.taken();
-        tell("goes on, " + waited.size() + " events queued");
+        log("goes on, " + waited.size() + " events queued");
         int mine = life;
         if (random.nextBoolean()) {
             tickIfDue();
@@ -322,8 +322,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         deliver(new Event.Persisted(number));
     }
 
-    private void tell(String words) {
-        simulation.trace().tell(simulation.nowNanos(), id, () -> words);
+    private void log(String words) {
+        simulation.trace().log(simulation.nowNanos(), id, () -> words);
     }
 
     ServerId id() {

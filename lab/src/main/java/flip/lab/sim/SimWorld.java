@@ -138,7 +138,7 @@ final class SimWorld implements World {
     public void run(Run run) {
         simulation
                 .trace()
-                .tell(
+                .log(
                         simulation.nowNanos(),
                         id,
                         () -> "runs " + run.verb() + " " + run.system() + "/" + run.datum());
@@ -187,24 +187,24 @@ final class SimWorld implements World {
     }
 
     @Override
-    public void tell(Notice notice) {
-        simulation.trace().tell(simulation.nowNanos(), id, notice::sentence);
+    public void publish(Notice notice) {
+        simulation.trace().log(simulation.nowNanos(), id, notice::sentence);
         simulation
                 .trace()
                 .count(simulation.nowNanos(), notice.getClass().getSimpleName().hashCode());
-        witness.told(notice);
+        witness.onNotice(notice);
         if (notice instanceof Notice.IncarnationStarted lives) {
             incarnation = lives.incarnation();
         }
         if (notice instanceof Notice.Installed installed) {
             addresses.ifPresent(book -> book.installed(installed.view()));
         }
-        checks.told(id, notice);
+        checks.onNotice(id, notice);
     }
 
     @Override
     public void ended(NodeExit how) {
-        simulation.trace().tell(simulation.nowNanos(), id, () -> "ended: " + how);
+        simulation.trace().log(simulation.nowNanos(), id, () -> "ended: " + how);
         nodeExit = Optional.of(how);
     }
 }

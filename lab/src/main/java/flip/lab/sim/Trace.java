@@ -35,12 +35,12 @@ final class Trace {
     }
 
     /** Adds something that happened to a server, and tells it. */
-    void tell(long atNanos, ServerId server, Supplier<String> words) {
-        tell(atNanos, server.value(), words);
+    void log(long atNanos, ServerId server, Supplier<String> words) {
+        log(atNanos, server.value(), words);
     }
 
     /** Adds something that happened to the world, and tells it. */
-    void tell(long atNanos, String who, Supplier<String> words) {
+    void log(long atNanos, String who, Supplier<String> words) {
         listener.ifPresent(
                 it ->
                         it.accept(
@@ -55,7 +55,7 @@ final class Trace {
     /** Adds something routine. It has a line only if all details are wanted. */
     void detail(long atNanos, ServerId server, Supplier<String> words) {
         if (detailed) {
-            tell(atNanos, server, words);
+            log(atNanos, server, words);
         }
     }
 

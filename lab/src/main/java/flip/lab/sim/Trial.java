@@ -59,16 +59,16 @@ final class Trial {
             violation = Optional.of(found);
             simulation
                     .trace()
-                    .tell(simulation.nowNanos(), "!!!", () -> String.valueOf(found.getMessage()));
+                    .log(simulation.nowNanos(), "!!!", () -> String.valueOf(found.getMessage()));
         }
         return report(violation);
     }
 
     private void tellPlan() {
-        simulation.trace().tell(0, "!", () -> "faults: " + plan.faults());
+        simulation.trace().log(0, "!", () -> "faults: " + plan.faults());
         LayoutText.write(plan.layout())
                 .lines()
-                .forEach(line -> simulation.trace().tell(0, "!", () -> line));
+                .forEach(line -> simulation.trace().log(0, "!", () -> line));
     }
 
     private void phases() {
@@ -86,7 +86,7 @@ final class Trial {
             chaos.end();
             recover();
             Left left = Left.some(cluster, chaos, random, links);
-            simulation.trace().tell(simulation.nowNanos(), "!", left::toString);
+            simulation.trace().log(simulation.nowNanos(), "!", left::toString);
             left.apply(true);
             converge(left);
             if (random.nextBoolean()) {
@@ -186,18 +186,18 @@ final class Trial {
         cluster.checks().noLoss().require(left.connected(), bound.toMillis() + " ms");
         boundUsed = Math.max(boundUsed, (double) waited.toNanos() / bound.toNanos());
         String words = "converged after " + waited.toMillis() + " of " + bound.toMillis() + " ms";
-        simulation.trace().tell(simulation.nowNanos(), "!", () -> words);
+        simulation.trace().log(simulation.nowNanos(), "!", () -> words);
     }
 
     private void stayQuiet(Left left) {
-        simulation.trace().tell(simulation.nowNanos(), "!", () -> "quiet");
-        cluster.checks().stability().quiet(left.connected());
+        simulation.trace().log(simulation.nowNanos(), "!", () -> "quiet");
+        cluster.checks().stability().expectStable(left.connected());
         cluster.run(cluster.longestBinding().multipliedBy(QUIET_SPANS));
-        cluster.checks().stability().loud();
+        cluster.checks().stability().allowChanges();
     }
 
     private void partAll() {
-        simulation.trace().tell(simulation.nowNanos(), "!", () -> "total partition");
+        simulation.trace().log(simulation.nowNanos(), "!", () -> "total partition");
         cluster.part(cluster.servers(), cluster.servers(), true);
         cluster.checks().partition().partitioned(true);
         cluster.run(cluster.longestBinding().multipliedBy(QUIET_SPANS / 3));

@@ -35,7 +35,7 @@ final class Witness {
     }
 
     /** The node gives notice of something. */
-    void told(Notice notice) {
+    void onNotice(Notice notice) {
         installed |= notice instanceof Notice.Installed || notice instanceof Notice.Assigned;
     }
 

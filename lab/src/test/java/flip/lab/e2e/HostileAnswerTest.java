@@ -59,6 +59,6 @@ class HostileAnswerTest {
         assertThat(target.awaitLine(Pattern.compile("answered 12"), Scene.TIMEOUT)).isTrue();
         scene.awaitProblem("flip2", "flip1 is unfit for ip");
         assertThat(file.serverIds()).allMatch(id -> scene.agents().agent(id).isRunning());
-        assertThat(scene.agents().tell()).doesNotContain("nearly full");
+        assertThat(scene.agents().diagnostics()).doesNotContain("nearly full");
     }
 }

@@ -49,7 +49,7 @@ class LaboratoryTest {
 
         assertThat(lab.timeline().await(on("one"), RETRY_DELAY)).isTrue();
         assertThat(lab.answers().awaitFrom(ADDRESS, "one", start, RETRY_DELAY)).isPresent();
-        assertThat(lab.timeline().tell(start)).contains(ADDRESS + " is on one");
+        assertThat(lab.timeline().describe(start)).contains(ADDRESS + " is on one");
     }
 
     @Test

@@ -320,8 +320,8 @@ final class Scene implements BeforeEachCallback, AfterEachCallback, AutoCloseabl
     public void afterEach(ExtensionContext test) {
         if (test.getExecutionException().isPresent()) {
             System.err.println("=== " + test.getDisplayName() + " failed; addresses:");
-            lab.ifPresent(each -> System.err.println(each.timeline().tell(openedAt)));
-            agents.ifPresent(each -> System.err.println(each.tell()));
+            lab.ifPresent(each -> System.err.println(each.timeline().describe(openedAt)));
+            agents.ifPresent(each -> System.err.println(each.diagnostics()));
         }
         if (!shared) {
             close();

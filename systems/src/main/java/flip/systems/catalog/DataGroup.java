@@ -46,7 +46,7 @@ public record DataGroup(
     }
 
     /** Order that keeps the group away from the server. */
-    public Optional<Order> bar(ServerId server) {
+    public Optional<Order> blockingConstraint(ServerId server) {
         for (Order order : orders) {
             if (order.kind() != Order.Kind.MOVE && order.server().equals(server.value())) {
                 return Optional.of(order);

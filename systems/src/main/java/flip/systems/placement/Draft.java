@@ -86,7 +86,7 @@ public final class Draft {
     }
 
     /** Adds an order, in place of an earlier one about the same thing. */
-    public Draft give(Order order) {
+    public Draft add(Order order) {
         whyVoid(order)
                 .ifPresent(
                         why -> {
@@ -101,18 +101,18 @@ public final class Draft {
         }
         if (order.kind() == Order.Kind.FAILBACK) {
             failbacks = system -> order.system().isEmpty() || order.system().equals(system);
-            end(it -> it.kind() == Order.Kind.MOVE && failbacks.test(it.system()));
+            removeIf(it -> it.kind() == Order.Kind.MOVE && failbacks.test(it.system()));
         }
         return this;
     }
 
-    public Draft end(Predicate<Order> which) {
+    public Draft removeIf(Predicate<Order> which) {
         orders.removeIf(which);
         return this;
     }
 
     /** Returns whether an order or the keys differ from those in force. */
-    public boolean hasOtherOrdersOrKeys() {
+    public boolean hasOtherConstraintsOrKeys() {
         return !orders.equals(inForce.revision().orders())
                 || !keyIds.equals(inForce.revision().keyIds());
     }
@@ -157,8 +157,8 @@ public final class Draft {
     }
 
     /** Deals the homes, and returns the document. */
-    public Catalog finish(String author, String summary) {
-        end(order -> whyVoid(order).isPresent());
+    public Catalog build(String author, String summary) {
+        removeIf(order -> whyVoid(order).isPresent());
         Revision revision = new Revision(author, summary, ImmutableList.copyOf(orders), keyIds);
         long number =
                 Math.max(

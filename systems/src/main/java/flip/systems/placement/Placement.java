@@ -88,8 +88,8 @@ public final class Placement {
             return view.stateOf(server)
                     .map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
         }
-        if (group.bar(server).isPresent()) {
-            return group.bar(server)
+        if (group.blockingConstraint(server).isPresent()) {
+            return group.blockingConstraint(server)
                     .map(it -> it.kind() == Order.Kind.DRAIN ? "drained" : "banned");
         }
         return switch (view.fitness(server, spec.name())) {
@@ -108,7 +108,9 @@ public final class Placement {
      */
     ImmutableList<ServerId> eligible(DataGroup group) {
         ImmutableList<ServerId> allowed =
-                group.orders().isEmpty() ? up : only(up, server -> group.bar(server).isEmpty());
+                group.orders().isEmpty()
+                        ? up
+                        : only(up, server -> group.blockingConstraint(server).isEmpty());
         if (view.exclusions().isEmpty()) {
             return allowed;
         }
@@ -141,7 +143,7 @@ public final class Placement {
      * keeps it away.
      */
     public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
-        return group.bar(server).isEmpty()
+        return group.blockingConstraint(server).isEmpty()
                 && isAble(spec, view, server, group, fitness(spec, view, server));
     }
 

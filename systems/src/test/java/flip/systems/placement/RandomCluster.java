@@ -140,7 +140,7 @@ final class RandomCluster {
     }
 
     void change(UnaryOperator<Draft> change) {
-        document = change.apply(new Draft(document, view())).finish("a test", "a change");
+        document = change.apply(new Draft(document, view())).build("a test", "a change");
     }
 
     /** Owner of each datum. */

@@ -79,7 +79,7 @@ class WhatMovesWhenTest {
     }
 
     private static void evenOut(RandomCluster cluster) {
-        cluster.change(draft -> draft.give(order(Kind.FAILBACK, "")));
+        cluster.change(draft -> draft.add(order(Kind.FAILBACK, "")));
     }
 
     @Test
@@ -252,7 +252,7 @@ class WhatMovesWhenTest {
                     Map<String, String> first = cluster.owners();
                     String server = cluster.anyServer();
 
-                    cluster.change(draft -> draft.give(order(Kind.DRAIN, server)));
+                    cluster.change(draft -> draft.add(order(Kind.DRAIN, server)));
                     assertThat(moved(first, cluster)).isEqualTo(on(server, first));
 
                     Map<String, String> drained = cluster.owners();
@@ -345,7 +345,7 @@ class WhatMovesWhenTest {
         forAll(
                 true,
                 cluster -> {
-                    cluster.change(draft -> draft.give(order(Kind.DRAIN, cluster.anyServer())));
+                    cluster.change(draft -> draft.add(order(Kind.DRAIN, cluster.anyServer())));
                     assertThat(
                                     Document.read(
                                             cluster.document().configuration().text(),

@@ -111,7 +111,7 @@ public final class AdminClient {
         public <T> T as(Function<String, T> fromJson) throws CommandFailed {
             if (!isOk()) {
                 throw new CommandFailed(
-                        ExitCode.NO_AGENT, "the agent could not tell its state: " + complaint());
+                        ExitCode.NO_AGENT, "the agent could not tell its state: " + errorMessage());
             }
             try {
                 String json = body();
@@ -154,7 +154,7 @@ public final class AdminClient {
         }
 
         /** The sentence in an error that was answered. It may quote names from other servers. */
-        public String complaint() {
+        public String errorMessage() {
             return TextSanitizer.printable(message());
         }
 

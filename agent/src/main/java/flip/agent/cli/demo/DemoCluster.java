@@ -129,10 +129,10 @@ final class DemoCluster implements AutoCloseable {
 
     DemoSnapshot snapshot() {
         return new DemoSnapshot(
-                IntStream.range(0, DemoConfig.SERVERS.size()).mapToObj(this::look).toList());
+                IntStream.range(0, DemoConfig.SERVERS.size()).mapToObj(this::snapshotOf).toList());
     }
 
-    private DemoSnapshot.Server look(int server) {
+    private DemoSnapshot.Server snapshotOf(int server) {
         Optional<Process> host = Optional.ofNullable(hosts.get(server));
         Optional<StatusReport> report = host.flatMap(on -> report(server));
         return new DemoSnapshot.Server(

@@ -110,11 +110,11 @@ final class DemoConsole {
 
     /** Tells of a fault, or of its end, and measures from now on. */
     private void begin(String sentence) {
-        tell(textColors.strong(sentence));
+        addEvent(textColors.strong(sentence));
         timer.restart();
     }
 
-    private void tell(String line) {
+    private void addEvent(String line) {
         if (news.size() == MAX_EVENT_LINES) {
             news.removeFirst();
         }
@@ -122,9 +122,9 @@ final class DemoConsole {
     }
 
     private void show(DemoSnapshot snapshot) {
-        timer.lines(snapshot).forEach(line -> tell("   " + line));
+        timer.lines(snapshot).forEach(line -> addEvent("   " + line));
         if (hasMajority && !snapshot.hasMajority()) {
-            tell("No two servers can talk now, so none may hold an address.");
+            addEvent("No two servers can talk now, so none may hold an address.");
         }
         hasMajority = snapshot.hasMajority();
         int columns = Terminal.columns();

@@ -131,7 +131,7 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private static boolean usesOurTools(SystemSpec spec) {
-        return WatchedAddresses.isByTool(spec) || spec.tool().name(Verb.DOWN).contains("ip_down");
+        return WatchedAddresses.isBuiltIn(spec) || spec.tool().name(Verb.DOWN).contains("ip_down");
     }
 
     /** The status of the agent that runs here, from any of the sockets that it may have. */

@@ -46,7 +46,8 @@ final class ServiceCheck {
 
     private static Finding release(String unit, ProcessLauncher.Result shown) {
         if (!shown.isOk()) {
-            return Finding.warn("service", "systemd does not answer: " + shown.complaint(), REMEDY);
+            return Finding.warn(
+                    "service", "systemd does not answer: " + shown.errorMessage(), REMEDY);
         }
         if (shown.output().lines().noneMatch("LoadState=loaded"::equals)) {
             return Finding.warn("service", "systemd knows no unit " + unit, REMEDY);

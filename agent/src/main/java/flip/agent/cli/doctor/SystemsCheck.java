@@ -91,7 +91,7 @@ final class SystemsCheck {
             String found =
                     "is held by scripts: it stays when the agent is killed, until `flip release`"
                             + " runs";
-            return WatchedAddresses.isByTool(spec)
+            return WatchedAddresses.isBuiltIn(spec)
                     ? Finding.warn(
                             check,
                             found,
@@ -126,7 +126,7 @@ final class SystemsCheck {
                 ? Finding.ok("kernel lease", "the kernel accepts its rules")
                 : Finding.fail(
                         "kernel lease",
-                        "the kernel refuses its rules: " + ended.complaint(),
+                        "the kernel refuses its rules: " + ended.errorMessage(),
                         "use a kernel of 5.16 or later with nftables, or remove \"kernel_lease\"");
     }
 }

@@ -72,7 +72,7 @@ final class OrderClient {
         if (json) {
             out().print(answer.body());
         }
-        String why = answer.complaint();
+        String why = answer.errorMessage();
         throw answer.isUnknown()
                 ? new CommandFailed(ExitCode.UNFINISHED, why)
                 : new CommandFailed(ExitCode.FAILED, "refused: " + why);

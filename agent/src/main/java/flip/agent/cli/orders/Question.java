@@ -24,7 +24,7 @@ final class Question {
     <T> T ask(String path, Class<T> type) throws CommandFailed {
         AdminClient.Answer answer = client.get(path);
         if (!answer.isOk()) {
-            throw new CommandFailed(ExitCode.FAILED, answer.complaint());
+            throw new CommandFailed(ExitCode.FAILED, answer.errorMessage());
         }
         return answer.as(text -> Answers.read(text, type));
     }

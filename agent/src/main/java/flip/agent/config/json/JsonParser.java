@@ -83,7 +83,7 @@ public final class JsonParser {
                     "No configuration needs that much.");
             return Optional.empty();
         } catch (IOException e) {
-            SyntaxError.tell(problems, reached, path, e);
+            SyntaxError.report(problems, reached, path, e);
             return Optional.empty();
         }
     }

@@ -46,7 +46,7 @@ public final class Problems {
     }
 
     /** Reports a key without an effect. The file can be used without it. */
-    public void useless(SourcePosition position, String what, String remedy) {
+    public void ineffective(SourcePosition position, String what, String remedy) {
         if (strict) {
             error(position, what, remedy);
         } else {

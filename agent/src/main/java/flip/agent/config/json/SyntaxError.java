@@ -17,7 +17,7 @@ final class SyntaxError {
      * @param reached end of the last valid token
      * @param path of the value that was being read
      */
-    static void tell(Problems problems, int reached, String path, IOException failure) {
+    static void report(Problems problems, int reached, String path, IOException failure) {
         SourceText source = problems.source();
         String text = source.text();
         int at = skipBlanks(text, reached);

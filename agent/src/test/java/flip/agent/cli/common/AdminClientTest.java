@@ -10,7 +10,8 @@ class AdminClientTest {
     void anErrorOfTheAgentCannotControlTheTerminal() {
         byte[] body = "{\"message\": \"no server \\u009b31m\"}".getBytes(StandardCharsets.UTF_8);
 
-        assertThat(new AdminClient.Answer(400, body).complaint()).isEqualTo("no server \ufffd31m");
+        assertThat(new AdminClient.Answer(400, body).errorMessage())
+                .isEqualTo("no server \ufffd31m");
     }
 
     @Test
