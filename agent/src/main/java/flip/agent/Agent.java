@@ -1,16 +1,16 @@
 package flip.agent;
 
 import flip.agent.address.AddressWatch;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.Guarantees;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problem;
-import flip.agent.control.AgentAdminSource;
 import flip.agent.control.ClusterKeys;
-import flip.agent.control.ConfigReload;
-import flip.agent.control.OrderDesk;
-import flip.agent.control.ThisHost;
-import flip.agent.control.Upkeep;
+import flip.agent.control.CommandExecutor;
+import flip.agent.control.ConfigReconciler;
+import flip.agent.control.ConfigReloader;
+import flip.agent.control.DefaultAdminService;
+import flip.agent.control.HostValidator;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.driver.DriverRegistry;
@@ -20,23 +20,23 @@ import flip.agent.hooks.ProgramRunner;
 import flip.agent.http.AdminServer;
 import flip.agent.os.FileAccess;
 import flip.agent.os.FlipVersion;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
 import flip.agent.runtime.AgentClock;
-import flip.agent.runtime.NodeLink;
+import flip.agent.runtime.NodeGateway;
 import flip.agent.runtime.NodeServices;
 import flip.agent.runtime.RunningNode;
 import flip.agent.runtime.ScriptAdapter;
 import flip.agent.runtime.WarmUpCluster;
-import flip.agent.script.OfferedPrograms;
+import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptRunner;
-import flip.agent.telemetry.EventFile;
+import flip.agent.telemetry.EventJournal;
 import flip.agent.telemetry.Logging;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.systems.NodeExit;
-import flip.systems.catalog.CatalogCache;
+import flip.systems.catalog.ClusterSpecCache;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -77,46 +77,49 @@ final class Agent {
 
     private final Path config;
     private final Settings settings;
-    private final OfferedPrograms programs;
+    private final ProgramAllowlist programs;
     private final AgentShutdown agentShutdown;
     private final ProgramRunner hooks;
     private final ClusterKeys keys;
-    private final OrderDesk desk;
-    private final ConfigReload configReload;
-    private final CatalogCache catalogs;
-    private final AgentAdminSource agentAdminSource;
+    private final CommandExecutor commandExecutor;
+    private final ConfigReloader configReloader;
+    private final ClusterSpecCache clusterSpecs;
+    private final DefaultAdminService adminService;
     private final StepRecorder stepRecorder = new StepRecorder();
-    private final FatalExit broken;
+    private final FatalErrorHandler broken;
     private volatile Optional<AdminServer> admin = Optional.empty();
 
     Agent(Path config, Settings settings) {
         this.settings = settings;
-        this.agentShutdown = new AgentShutdown(settings.self(), settings.catalog());
-        this.catalogs =
-                new CatalogCache(new AgreedCatalogReader(settings.self()), settings.catalog());
+        this.agentShutdown = new AgentShutdown(settings.self(), settings.clusterSpec());
+        this.clusterSpecs =
+                new ClusterSpecCache(new AgreedSpecReader(settings.self()), settings.clusterSpec());
         this.config = config;
         this.programs =
-                OfferedPrograms.of(
+                ProgramAllowlist.of(
                         settings.scriptsDirs(),
-                        Optional.of(settings.catalog()),
+                        Optional.of(settings.clusterSpec()),
                         settings.dataDir(),
-                        catalogs);
+                        clusterSpecs);
         this.hooks = new ProgramRunner(programs.folders(), settings, config);
-        NodeLink link = new NodeLink();
+        NodeGateway link = new NodeGateway();
         this.keys = new ClusterKeys(settings, link);
-        this.desk = new OrderDesk(config, new ThisHost(settings, hooks::find), link, keys);
-        this.configReload = new ConfigReload(config, settings, desk.upkeep());
+        this.commandExecutor =
+                new CommandExecutor(config, new HostValidator(settings, hooks::find), link, keys);
+        this.configReloader =
+                new ConfigReloader(config, settings, commandExecutor.configReconciler());
         List<String> warnings =
                 Stream.concat(
                                 settings.warnings().stream()
                                         .filter(it -> !it.isUnsafe())
                                         .map(Problem::line),
-                                programs.leftOver(settings.catalog()).stream())
+                                programs.leftOver(settings.clusterSpec()).stream())
                         .toList();
-        this.agentAdminSource =
-                new AgentAdminSource(link, desk, stepRecorder, warnings, configReload::problems);
+        this.adminService =
+                new DefaultAdminService(
+                        link, commandExecutor, stepRecorder, warnings, configReloader::problems);
         this.broken =
-                new FatalExit(
+                new FatalErrorHandler(
                         settings.dataDir(),
                         this::dump,
                         () -> admin.map(AdminServer::socket),
@@ -136,7 +139,7 @@ final class Agent {
                 settings.self(),
                 ProcessHandle.current().pid());
         log.info("data_dir is {}", settings.dataDir());
-        Guarantees.of(settings.catalog()).sentences().forEach(line -> log.info("{}", line));
+        Guarantees.of(settings.clusterSpec()).sentences().forEach(line -> log.info("{}", line));
         warnings.forEach(line -> log.warn("{}", line));
         settings.unsafe().forEach(line -> log.error("{}", line));
     }
@@ -151,11 +154,11 @@ final class Agent {
                         new DriverRegistry(programs.folders(), settings.dataDir());
                 AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir());
                 hooks;
-                Upkeep upkeep = desk.upkeep();
-                EventFile events = new EventFile(settings.dataDir());
+                ConfigReconciler configReconciler = commandExecutor.configReconciler();
+                EventJournal events = new EventJournal(settings.dataDir());
                 ScriptRunner runner = new ScriptRunner(programs.folders())) {
             Logging.record(events);
-            agentAdminSource.attach(events);
+            adminService.attach(events);
 
             keys.load();
             Plugins plugins = Plugins.load(settings.pluginsDir());
@@ -166,7 +169,7 @@ final class Agent {
             ScriptAdapter scripts = new ScriptAdapter(runner, plugins, settings.dataDir());
             NodeServices nodeServices =
                     new NodeServices(
-                            catalogs,
+                            clusterSpecs,
                             scripts,
                             drivers,
                             watch,
@@ -175,9 +178,9 @@ final class Agent {
                             keys,
                             stepRecorder,
                             broken,
-                            catalog -> {
-                                agentShutdown.uses(catalog);
-                                upkeep.scheduleReconcile();
+                            clusterSpec -> {
+                                agentShutdown.uses(clusterSpec);
+                                configReconciler.scheduleReconcile();
                             });
             warm.join();
             try {
@@ -230,14 +233,14 @@ final class Agent {
             Optional<PersistentState> begun = Optional.empty();
             try (RunningNode running =
                     new RunningNode(settings, file, group, clock, nodeServices)) {
-                agentAdminSource.attach(running, nodeServices.drivers()::reports);
-                desk.upkeep().nodeStarted();
+                adminService.attach(running, nodeServices.drivers()::reports);
+                commandExecutor.configReconciler().nodeStarted();
                 agentShutdown.attach(running::submit);
                 if (admin.isEmpty()) {
-                    admin = Optional.of(AdminServer.bind(adminSockets(), agentAdminSource));
+                    admin = Optional.of(AdminServer.bind(adminSockets(), adminService));
                     WarmUpCluster.begin();
                 }
-                log.info("ready; `flip status -s {}`", ShellWords.quoted(admin.get().socket()));
+                log.info("ready; `flip status -s {}`", ShellQuoting.quoted(admin.get().socket()));
                 Optional<NodeExit> nodeExit = endingOf(running);
                 if (nodeExit.isEmpty()) {
                     return LEFT_AT_ONCE;
@@ -286,7 +289,7 @@ final class Agent {
 
     /** Reads the configuration file again. Any thread may call this. */
     void reload() {
-        configReload.run();
+        configReloader.run();
     }
 
     /**

@@ -3,7 +3,7 @@ package flip.agent;
 import flip.agent.os.Threads;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ final class AgentShutdown {
     private boolean asked;
     private long askedAt;
 
-    AgentShutdown(ServerId self, Catalog file) {
+    AgentShutdown(ServerId self, ClusterSpec file) {
         this(self, SLACK.plus(longestRelease(self, file)), System::nanoTime);
     }
 
@@ -60,12 +60,12 @@ final class AgentShutdown {
     }
 
     /**
-     * Extends the time limit for a catalog under which data may be held here. This is done before
-     * any stop, for the same reason. The limit never gets shorter, because data of an older catalog
-     * may still be held.
+     * Extends the time limit for a cluster spec under which data may be held here. This is done
+     * before any stop, for the same reason. The limit never gets shorter, because data of an older
+     * cluster spec may still be held.
      */
-    synchronized void uses(Catalog catalog) {
-        Duration needed = SLACK.plus(longestRelease(self, catalog));
+    synchronized void uses(ClusterSpec clusterSpec) {
+        Duration needed = SLACK.plus(longestRelease(self, clusterSpec));
         if (!asked && needed.compareTo(limit) > 0) {
             limit = needed;
         }
@@ -150,9 +150,9 @@ final class AgentShutdown {
      * Longest time that the down scripts of all data of this server may take, with a limited number
      * at a time.
      */
-    static Duration longestRelease(ServerId self, Catalog catalog) {
+    static Duration longestRelease(ServerId self, ClusterSpec clusterSpec) {
         Duration longest = Duration.ZERO;
-        for (SystemSpec system : catalog.systems().values()) {
+        for (SystemSpec system : clusterSpec.systems().values()) {
             if (!system.servers().contains(self)) {
                 continue;
             }

@@ -49,9 +49,9 @@ public final class Main {
                             .warn(
                                     "SIGHUP does not reload the file: the agent was started with the signal ignored, as by nohup; start it with setsid instead");
                 }
-                HeapWatch heapWatch = heapWatch(config, accepted.settings(), agent);
-                heapWatch.start();
-                return heapWatch.exitCode(agent.run());
+                HeapMonitor heapMonitor = heapMonitor(config, accepted.settings(), agent);
+                heapMonitor.start();
+                return heapMonitor.exitCode(agent.run());
             } finally {
                 Logging.stop();
             }
@@ -60,9 +60,9 @@ public final class Main {
         return Agent.CANNOT_START;
     }
 
-    private static HeapWatch heapWatch(Path config, Settings settings, Agent agent) {
+    private static HeapMonitor heapMonitor(Path config, Settings settings, Agent agent) {
         String flip = System.getProperty("flip.home", "/usr") + "/bin/flip";
-        return new HeapWatch(
+        return new HeapMonitor(
                 List.of(flip, "release", "-c", config.toString(), "-n", settings.self().value()),
                 agent::leave);
     }

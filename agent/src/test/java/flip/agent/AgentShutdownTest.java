@@ -9,7 +9,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,26 +140,26 @@ class AgentShutdownTest {
 
     @Test
     void theTimeLimitFollowsTheCatalogInForce() {
-        Catalog file = catalog(8, 800);
+        ClusterSpec file = clusterSpec(8, 800);
         AgentShutdown agentShutdown = new AgentShutdown(SELF, file);
         assertThat(agentShutdown.limit()).isEqualTo(SLACK.plus(TURN));
 
-        agentShutdown.uses(catalog(9, 800));
+        agentShutdown.uses(clusterSpec(9, 800));
         assertThat(agentShutdown.limit()).isEqualTo(SLACK.plus(TURN).plus(TURN));
         agentShutdown.uses(file);
         assertThat(agentShutdown.limit())
                 .as("what the other has raised may still be here")
                 .isEqualTo(SLACK.plus(TURN).plus(TURN));
         agentShutdown.asked();
-        agentShutdown.uses(catalog(17, 800));
+        agentShutdown.uses(clusterSpec(17, 800));
 
         assertThat(agentShutdown.limit())
                 .as("as it was told")
                 .isEqualTo(SLACK.plus(TURN).plus(TURN));
     }
 
-    /** Catalog of two systems, of which this server carries the first. */
-    private static Catalog catalog(int data, int ofAnother) {
+    /** Cluster spec of two systems, of which this server carries the first. */
+    private static ClusterSpec clusterSpec(int data, int ofAnother) {
         String text =
                 """
                 {"id": "a", "key": "a key of sixteen or more",
@@ -173,7 +173,7 @@ class AgentShutdownTest {
         ReadResult readResult =
                 ConfigurationFile.read(
                         text, Path.of("flip.json"), new LocalIdSource.Named("a"), false);
-        return ((ReadResult.Accepted) readResult).settings().catalog();
+        return ((ReadResult.Accepted) readResult).settings().clusterSpec();
     }
 
     private static String ids(int count) {

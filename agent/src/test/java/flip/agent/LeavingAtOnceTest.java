@@ -7,7 +7,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.disk.DataDir;
-import flip.agent.disk.DataDirRefused;
+import flip.agent.disk.DataDirException;
 import flip.agent.net.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ class LeavingAtOnceTest {
                     .as("of the scripts, those that run while the folder may be had")
                     .noneMatch(process -> process.filter(ProcessHandle::isAlive).isPresent());
             return true;
-        } catch (DataDirRefused e) {
+        } catch (DataDirException e) {
             return false;
         }
     }

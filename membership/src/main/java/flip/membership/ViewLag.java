@@ -39,10 +39,10 @@ final class ViewLag {
             since = Optional.of(now);
         }
         durable = reached;
-        Duration patience = Comparators.max(LAG_TIMEOUT, self.longestBinding());
+        Duration timeout = Comparators.max(LAG_TIMEOUT, self.longestBinding());
         View known = self.knownView();
         isTooOld =
-                since.filter(from -> now.since(from).compareTo(patience) > 0).isPresent()
+                since.filter(from -> now.since(from).compareTo(timeout) > 0).isPresent()
                         && self.isQuorumActing(now, known, known.epoch());
         if (isTooOld && !before) {
             effects.warn(reason());

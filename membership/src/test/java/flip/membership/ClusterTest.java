@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final Conversation cluster =
-            new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster =
+            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
 
     private boolean isLeased(String id) {
         return cluster.isLeased(id);
@@ -174,7 +174,8 @@ final class ClusterTest {
     @Test
     void aTotalPartitionHealsWithoutAMoveWhicheverLinkComesFirst() {
         for (int pause = 1; pause < 150; pause += 7) {
-            Conversation three = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+            MembershipCluster three =
+                    new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
             three.start("a", "b", "c").runFor(SECOND).isolate("a").isolate("b").isolate("c");
             three.runFor(SECOND.plusMillis(pause * 3L));
             long epoch = three.get("a").view().epoch();
@@ -205,7 +206,8 @@ final class ClusterTest {
     @Test
     void theOthersPromiseWhileAServerReleasesItsData() {
         for (String leaver : List.of("a", "b", "c")) {
-            Conversation three = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+            MembershipCluster three =
+                    new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
             three.start("a", "b", "c").runFor(SECOND);
             String other = leaver.equals("b") ? "a" : "b";
 
@@ -289,7 +291,8 @@ final class ClusterTest {
 
     @Test
     void aServerThatIsNoVoterIsAdmittedAndHoldsALease() {
-        Conversation four = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c", "n");
+        MembershipCluster four =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
         four.start("a", "b", "c").runFor(SECOND).start("n").runFor(SECOND);
 
         assertThat(four.view("a"))
@@ -303,8 +306,9 @@ final class ClusterTest {
 
     @Test
     void aQuorumOfFiveSurvivesWhenTheOtherVotersCrashTogether() {
-        Conversation five =
-                new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c", "d", "e");
+        MembershipCluster five =
+                new MembershipCluster(
+                        MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "d", "e");
         five.start("a", "b", "c", "d", "e").runFor(SECOND).crash("a", "b");
 
         five.runFor(Duration.ofMillis(220));

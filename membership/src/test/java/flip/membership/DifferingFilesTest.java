@@ -14,14 +14,15 @@ class DifferingFilesTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static ClusterConfig file(long version, long digest) {
-        return Files.differing(Files.of(1, Conversation.quick(), "a", "b", "c"), version, digest);
+        return Files.differing(
+                Files.of(1, MembershipCluster.quick(), "a", "b", "c"), version, digest);
     }
 
-    private static Conversation three() {
-        return new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+    private static MembershipCluster three() {
+        return new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
     }
 
-    private static AtomicInteger prepares(Conversation cluster) {
+    private static AtomicInteger prepares(MembershipCluster cluster) {
         AtomicInteger prepares = new AtomicInteger();
         cluster.lose(
                 letter -> {
@@ -33,13 +34,13 @@ class DifferingFilesTest {
         return prepares;
     }
 
-    private static List<String> differing(Conversation cluster) {
+    private static List<String> differing(MembershipCluster cluster) {
         return cluster.notices().stream().filter(line -> line.contains("differs between")).toList();
     }
 
     @Test
     void noClusterFormsWithDifferingFilesAndTheLogNamesTheServer() {
-        Conversation cluster = three().file("b", file(1, 77));
+        MembershipCluster cluster = three().file("b", file(1, 77));
         AtomicInteger prepares = prepares(cluster);
 
         cluster.start("a", "b", "c").runFor(SECOND.multipliedBy(60));
@@ -64,7 +65,7 @@ class DifferingFilesTest {
 
     @Test
     void noClusterFormsWithTwoVersionsAndTheLogNamesTheServer() {
-        Conversation cluster = three().file("b", file(2, 77));
+        MembershipCluster cluster = three().file("b", file(2, 77));
 
         cluster.start("a", "b", "c").runFor(SECOND.multipliedBy(5));
 
@@ -79,10 +80,10 @@ class DifferingFilesTest {
 
     @Test
     void theClusterFormsAfterTheFilesAreMadeEqual() {
-        Conversation cluster = three().file("b", file(1, 77));
+        MembershipCluster cluster = three().file("b", file(1, 77));
         cluster.start("a", "b", "c").runFor(SECOND);
 
-        cluster.file("b", Files.of(1, Conversation.quick(), "a", "b", "c"));
+        cluster.file("b", Files.of(1, MembershipCluster.quick(), "a", "b", "c"));
         cluster.crash("b").start("b").runFor(SECOND);
 
         assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
@@ -90,7 +91,7 @@ class DifferingFilesTest {
 
     @Test
     void aServerWithADifferingFileTakesTheConfigurationInForce() {
-        Conversation cluster = three();
+        MembershipCluster cluster = three();
         cluster.start("a", "b", "c").runFor(SECOND).crash("b").runFor(SECOND);
 
         cluster.loseDisk("b").file("b", file(1, 77)).start("b").runFor(SECOND.multipliedBy(5));
@@ -101,7 +102,8 @@ class DifferingFilesTest {
 
     @Test
     void twoRivalsAreNotProposedWithoutEnd() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, 3, "a", "b", "c");
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         AtomicInteger prepares = prepares(cluster);
 
@@ -116,7 +118,7 @@ class DifferingFilesTest {
     /** Seeds 2102110, 2200623 and 2201082 of {@code --always ORDERS}. */
     @Test
     void aClusterFormsIfAllFilesAreReplacedAfterItsFirstViewWasAccepted() {
-        Conversation cluster = three();
+        MembershipCluster cluster = three();
         cluster.lose(letter -> letter.message().body() instanceof Message.Accepted);
         cluster.start("a", "b", "c").runFor(SECOND).crash("a", "b", "c").lose(letter -> false);
 

@@ -20,8 +20,8 @@ final class ExclusionsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Exclusion OF_C = new Exclusion(new ServerId("c"), "ip", "1");
 
-    private final Conversation cluster =
-            new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster =
+            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
 
     @BeforeEach
     void allAreUp() {
@@ -62,7 +62,7 @@ final class ExclusionsTest {
      */
     @Test
     void anExclusionThatWasWithdrawnUnheardIsNotProposedForEver() {
-        List<Letter> proposals = new ArrayList<>();
+        List<InFlightMessage> proposals = new ArrayList<>();
         cluster.lose(letter -> proposesAnExclusion(letter) && proposals.add(letter));
         cluster.excluding("c", "ip", "1");
         cluster.runUntil(() -> proposals.stream().anyMatch(it -> it.from().equals("b")));
@@ -77,7 +77,7 @@ final class ExclusionsTest {
         assertThat(exclusions()).isEmpty();
     }
 
-    private static boolean proposesAnExclusion(Letter letter) {
+    private static boolean proposesAnExclusion(InFlightMessage letter) {
         return letter.body() instanceof Message.Prepare prepare
                 && prepare.changes().stream().anyMatch(it -> it instanceof Change.Exclude);
     }

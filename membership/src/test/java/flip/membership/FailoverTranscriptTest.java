@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
  * the guard at 101.
  */
 final class FailoverTranscriptTest {
-    private final Conversation cluster =
-            new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster =
+            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
 
     /** Runs a cluster of a, b and c until just before the next probe period. */
-    private Conversation formed() {
+    private MembershipCluster formed() {
         return cluster.start("a", "b", "c").runFor(Duration.ofMillis(999));
     }
 

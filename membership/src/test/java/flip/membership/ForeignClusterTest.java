@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 class ForeignClusterTest {
     private static final Duration LONG = Duration.ofSeconds(5);
     private static final ClusterConfig FIRST =
-            Files.of(1, Conversation.quick(), "a", "b", "c", "n");
+            Files.of(1, MembershipCluster.quick(), "a", "b", "c", "n");
     private static final ClusterConfig TWELFTH =
-            Files.of(12, Conversation.quick(), "a", "b", "c", "n");
+            Files.of(12, MembershipCluster.quick(), "a", "b", "c", "n");
     private static final ClusterConfig WITH_X =
-            Files.of(2, Conversation.quick(), "a", "b", "c", "n", "x");
+            Files.of(2, MembershipCluster.quick(), "a", "b", "c", "n", "x");
 
-    private final Conversation cluster =
-            new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c", "n");
+    private final MembershipCluster cluster =
+            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
 
     /** Only the disk of n is left of the old cluster. */
     private void loseTheOldCluster() {
@@ -73,7 +73,7 @@ class ForeignClusterTest {
 
     /** The server x was the only voter of its cluster. The healthy one has added it since. */
     private void addAFormerSoleVoter() {
-        cluster.file("x", Files.of(12, Conversation.quick(), "x")).start("x").runFor(LONG);
+        cluster.file("x", Files.of(12, MembershipCluster.quick(), "x")).start("x").runFor(LONG);
         cluster.crash("x").start("a", "b", "c").runFor(LONG);
         cluster.offers("a", WITH_X);
         cluster.runFor(LONG).file("x", WITH_X);
@@ -116,8 +116,8 @@ class ForeignClusterTest {
     /** The cluster shrinks to a, whose file stays. The others then form a cluster without a. */
     private long reuseRemovedVoters() {
         cluster.start("a", "b", "c").runFor(LONG);
-        cluster.offers("b", Files.of(2, Conversation.quick(), "a", "b"));
-        cluster.runFor(LONG).offers("b", Files.of(3, Conversation.quick(), "a"));
+        cluster.offers("b", Files.of(2, MembershipCluster.quick(), "a", "b"));
+        cluster.runFor(LONG).offers("b", Files.of(3, MembershipCluster.quick(), "a"));
         cluster.runFor(LONG).crash("a", "b", "c");
         for (String server : List.of("b", "c")) {
             cluster.loseDisk(server).file(server, FIRST).start(server);

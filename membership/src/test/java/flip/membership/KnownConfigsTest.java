@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Configurations that one server keeps. */
 class KnownConfigsTest {
-    private static final ClusterConfig FIRST = Files.of(5, Conversation.quick(), "a", "b", "c");
+    private static final ClusterConfig FIRST =
+            Files.of(5, MembershipCluster.quick(), "a", "b", "c");
 
     private static final Moment NOW = new Moment(0);
     private static final Moment END = NOW.plus(Duration.ofSeconds(2));

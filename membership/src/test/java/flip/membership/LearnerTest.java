@@ -34,7 +34,7 @@ final class LearnerTest {
     private final Effects effects = new Effects(self.stateTracker());
 
     private static LocalServer self() {
-        ClusterConfig file = Files.of(1, Conversation.quick(), "flip", "flip1");
+        ClusterConfig file = Files.of(1, MembershipCluster.quick(), "flip", "flip1");
         Optional<PersistentState> persistentState = Optional.of(Samples.persistentState());
         StateTracker stateTracker = StateTracker.of(persistentState, new SplittableRandom(1));
         return new LocalServer(

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class LocalProblemsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final Conversation cluster =
-            new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster =
+            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
 
     @BeforeEach
     void aClusterForms() {
@@ -46,7 +46,7 @@ class LocalProblemsTest {
         cluster.runFor(SECOND);
         assertThat(heardBy("c", "b")).as("an older file").isEmpty();
 
-        ClusterConfig edited = Files.of(2, Conversation.quick(), 2, "a", "b", "c");
+        ClusterConfig edited = Files.of(2, MembershipCluster.quick(), 2, "a", "b", "c");
         cluster.crash("a").file("a", edited).start("a").runFor(SECOND);
 
         assertThat(heardBy("c", "a")).containsExactly(Header.Problem.OTHER_FILE);

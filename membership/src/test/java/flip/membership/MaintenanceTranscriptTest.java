@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
  * the guard 50 ms. Most scenes begin 99 ms after the last pings.
  */
 final class MaintenanceTranscriptTest {
-    private final Conversation cluster =
-            new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster =
+            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
 
     /** Runs a cluster of a, b and c until just before the next probe period. */
-    private Conversation formed() {
+    private MembershipCluster formed() {
         return cluster.start("a", "b", "c").runFor(Duration.ofMillis(999));
     }
 
@@ -235,7 +235,8 @@ final class MaintenanceTranscriptTest {
      */
     @Test
     void anOperatorGivesUpALostVoter() {
-        Conversation all = new Conversation(Conversation.quick(), Rules.ALL, 3, "a", "b", "c");
+        MembershipCluster all =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
         all.start("a", "b", "c").runFor(Duration.ofMillis(999));
         all.crash("c").runFor(Duration.ofMillis(500));
 

@@ -29,14 +29,15 @@ final class ManyServersTest {
                                 IntStream.range(0, NEW_SERVERS)
                                         .mapToObj(number -> "n" + version + "-" + number))
                         .toArray(String[]::new);
-        return Files.of(version, Conversation.quick(), ids);
+        return Files.of(version, MembershipCluster.quick(), ids);
     }
 
     /** A view remembers every server that was ever configured, so there is a limit. */
     @Test
     @Tag("slow")
     void aConfigurationWithTooManyServersForAViewIsRefusedWithAReason() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         for (int version = 2; version <= 5; version++) {
             int expected = version;
@@ -68,7 +69,8 @@ final class ManyServersTest {
                                 Stream.of("a", "b", "c"),
                                 IntStream.range(0, 30).mapToObj(number -> "n" + number))
                         .toArray(String[]::new);
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, ids);
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
         cluster.start(ids);
 
         cluster.runUntil(
@@ -82,8 +84,8 @@ final class ManyServersTest {
     /** 45 such servers kept five voters from forming their cluster for 20 s. */
     @Test
     void aServerWithoutAVoteRepeatsNoPingBeforeTheClusterIsFormed() {
-        Conversation cluster =
-                new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c", "n");
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
         Set<Message> sent = new HashSet<>();
         cluster.lose(
                 letter -> {
@@ -91,7 +93,7 @@ final class ManyServersTest {
                     return true;
                 });
 
-        cluster.start("n").runFor(Conversation.quick().gossipInterval().multipliedBy(20));
+        cluster.start("n").runFor(MembershipCluster.quick().gossipInterval().multipliedBy(20));
 
         assertThat(sent).hasSizeBetween(3 * 20, 3 * 24);
     }

@@ -14,10 +14,11 @@ import org.junit.jupiter.api.Test;
 /** Changes that one voter proposes, and that the others cannot agree to. */
 final class ProposalBackoffTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final Timing TIMING = Conversation.quick();
+    private static final Timing TIMING = MembershipCluster.quick();
 
-    private final Conversation cluster = new Conversation(TIMING, Rules.ALL, "a", "b", "c", "n");
-    private final List<Letter> prepares = new ArrayList<>();
+    private final MembershipCluster cluster =
+            new MembershipCluster(TIMING, Rules.ALL, "a", "b", "c", "n");
+    private final List<InFlightMessage> prepares = new ArrayList<>();
 
     /** Server n wants to be up, and a is the only voter that reaches it. */
     @BeforeEach
@@ -29,7 +30,7 @@ final class ProposalBackoffTest {
         assertThat(prepares).isNotEmpty();
     }
 
-    private boolean isLost(Letter letter) {
+    private boolean isLost(InFlightMessage letter) {
         if (letter.body() instanceof Message.Prepare && letter.to().equals("b")) {
             prepares.add(letter);
         }

@@ -13,11 +13,11 @@ class ProposalsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final ClusterConfig FIRST = file(1, "a", "b", "c");
 
-    private final Conversation cluster =
-            new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster =
+            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
 
     private static ClusterConfig file(long version, String... ids) {
-        return Files.of(version, Conversation.quick(), ids);
+        return Files.of(version, MembershipCluster.quick(), ids);
     }
 
     @BeforeEach
@@ -136,7 +136,7 @@ class ProposalsTest {
 
     @Test
     void theQuorumCanChangeAlone() {
-        change("a", Files.of(2, Conversation.quick(), 3, "a", "b", "c"));
+        change("a", Files.of(2, MembershipCluster.quick(), 3, "a", "b", "c"));
 
         assertThat(cluster.get("c").view().quorum()).isEqualTo(3);
         assertThat(cluster.isLeased("c")).isTrue();

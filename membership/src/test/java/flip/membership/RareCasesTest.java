@@ -30,12 +30,13 @@ import org.junit.jupiter.api.Test;
 final class RareCasesTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private static Conversation of(String... ids) {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, ids);
+    private static MembershipCluster of(String... ids) {
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
         return cluster.start(ids).runFor(SECOND);
     }
 
-    private static Duration untilDown(Conversation cluster, String at, String down) {
+    private static Duration untilDown(MembershipCluster cluster, String at, String down) {
         Moment begin = cluster.now();
         while (!cluster.view(at).contains(down + " down")) {
             cluster.runFor(Duration.ofMillis(1));
@@ -46,7 +47,7 @@ final class RareCasesTest {
 
     @Test
     void aVoterIsAskedAgainAtTheEndOfItsGrant() {
-        Conversation cluster = of("a", "b", "c");
+        MembershipCluster cluster = of("a", "b", "c");
         cluster.cut("a", "b").cut("c", "b").runFor(Duration.ofMillis(90));
 
         cluster.crash("a").heal();
@@ -62,7 +63,7 @@ final class RareCasesTest {
         Timing usual =
                 new Timing(
                         SECOND, Duration.ofMillis(1500), Duration.ofMillis(375), Duration.ZERO, 3);
-        Conversation cluster = new Conversation(usual, Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(usual, Rules.ALL, "a", "b", "c");
         cluster.start("a").runFor(Duration.ofMillis(1)); // So b and c ping just after a.
         cluster.start("b", "c").runFor(SECOND.multipliedBy(5));
         Set<String> lost = new TreeSet<>();
@@ -80,8 +81,8 @@ final class RareCasesTest {
 
     @Test
     void aChangeWithoutAQuorumKeepsNoVoterOut() {
-        Conversation cluster = of("a", "b", "c");
-        ClusterConfig file = Files.of(1, Conversation.quick(), "a", "b", "c");
+        MembershipCluster cluster = of("a", "b", "c");
+        ClusterConfig file = Files.of(1, MembershipCluster.quick(), "a", "b", "c");
         cluster.texts.makeUnreadable("a", Files.differing(file, 2, 8));
         cluster.texts.makeUnreadable("a", Files.differing(file, 2, 9));
         cluster.texts.makeUnreadable("b", Files.differing(file, 2, 9));
@@ -97,7 +98,7 @@ final class RareCasesTest {
     /** R14: otherwise both would replace each other for ever, and stop. */
     @Test
     void aReplacedIdentityIsNotAdmittedAgain() {
-        Conversation cluster = of("a", "b", "c");
+        MembershipCluster cluster = of("a", "b", "c");
         cluster.crash("c").runFor(SECOND).start("c'").runFor(SECOND);
         assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
         cluster.crash("c'").runFor(SECOND);
@@ -124,7 +125,7 @@ final class RareCasesTest {
                         Duration.ZERO,
                         1);
         String[] ids = {"a", "b", "c", "n1", "n2", "n3", "n4", "n5", "n6"};
-        Conversation cluster = new Conversation(timing, Rules.ALL, ids);
+        MembershipCluster cluster = new MembershipCluster(timing, Rules.ALL, ids);
         cluster.start(ids).runFor(SECOND.multipliedBy(2));
         int before = cluster.noticesWith("suspected").size();
 
@@ -142,7 +143,7 @@ final class RareCasesTest {
                         Duration.ofMillis(50),
                         Duration.ZERO,
                         3);
-        Conversation cluster = new Conversation(timing, Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(timing, Rules.ALL, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
 
@@ -153,7 +154,7 @@ final class RareCasesTest {
 
     @Test
     void afterAJumpOfItsClockAVoterGrantsToItselfAtOnce() {
-        Conversation cluster = of("a", "b", "c").crash("c");
+        MembershipCluster cluster = of("a", "b", "c").crash("c");
         cluster.runUntil(() -> cluster.view("a").endsWith("c down"));
 
         for (int times = 0; times < 5; times++) {
@@ -166,16 +167,16 @@ final class RareCasesTest {
     /** Two runs of a conversation are alike. So the second is the first, set back in time. */
     @Test
     void recordedAcksGiveNoLeaseToAMachineThatWasSetBackToASnapshot() {
-        List<Letter> recorded = new ArrayList<>();
+        List<InFlightMessage> recorded = new ArrayList<>();
         of("a", "b", "c").lose(letter -> !recorded.add(letter)).runFor(SECOND);
         recorded.removeIf(
                 it -> !it.to().equals("a") || !(it.message().body() instanceof Message.Ack));
-        Conversation restored = of("a", "b", "c").isolate("a");
+        MembershipCluster restored = of("a", "b", "c").isolate("a");
 
         restored.jump("a");
 
         assertThat(recorded).isNotEmpty();
-        for (Letter ack : recorded) {
+        for (InFlightMessage ack : recorded) {
             restored.runFor(Duration.ofMillis(40)).arrives(ack);
             assertThat(restored.isLeased("a")).isFalse();
         }
@@ -183,12 +184,12 @@ final class RareCasesTest {
 
     @Test
     void recordedMessagesGiveNoLeaseToAServerWithARestoredDisk() {
-        List<Letter> recorded = new ArrayList<>();
-        Conversation cluster = of("a", "b", "c").crash("a");
+        List<InFlightMessage> recorded = new ArrayList<>();
+        MembershipCluster cluster = of("a", "b", "c").crash("a");
         Map<String, PersistentState> backup = Map.copyOf(cluster.disks);
         cluster.lose(letter -> !recorded.add(letter)).start("a").runFor(SECOND.multipliedBy(2));
         assertThat(cluster.isLeased("a")).isTrue();
-        List<Letter> toA = recorded.stream().filter(it -> it.to().equals("a")).toList();
+        List<InFlightMessage> toA = recorded.stream().filter(it -> it.to().equals("a")).toList();
 
         cluster.crash("a").isolate("a").runFor(SECOND);
         cluster.disks.compute("a", (name, newer) -> backup.get(name));
@@ -220,7 +221,7 @@ final class RareCasesTest {
     /** The sender has a key of the cluster and a fault. This server must not stop for that. */
     @Test
     void aContradictingViewIsNotBelieved() {
-        Conversation cluster = of("a", "b", "c");
+        MembershipCluster cluster = of("a", "b", "c");
         View known = cluster.get("a").view();
         View other =
                 new View(
@@ -260,7 +261,7 @@ final class RareCasesTest {
 
     @Test
     void requestsOfAnEarlierIncarnationAreNotProposed() {
-        Conversation cluster = of("a", "b", "c");
+        MembershipCluster cluster = of("a", "b", "c");
         cluster.lose(
                 letter ->
                         letter.body() instanceof Message.ExclusionRequest
@@ -279,8 +280,9 @@ final class RareCasesTest {
 
     @Test
     void anUnchosenFirstViewIsNotReplacedByOneWithoutVotes() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
-        List<Letter> accepts = new ArrayList<>();
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        List<InFlightMessage> accepts = new ArrayList<>();
         cluster.lose(letter -> letter.body() instanceof Message.Accept && accepts.add(letter));
         cluster.start("a", "b", "c").runUntil(() -> !accepts.isEmpty());
         assertThat(accepts).allMatch(letter -> letter.from().equals("a"));
@@ -298,11 +300,11 @@ final class RareCasesTest {
 
     @Test
     void aBallotNearTheHighestNumberIsNotPromised() {
-        Conversation cluster = of("a", "b", "c");
+        MembershipCluster cluster = of("a", "b", "c");
         View known = cluster.get("a").view();
         Ballot last = new Ballot(Message.MAX_NUMBER, "c");
         Round round = new Round(known.clusterId(), known.generation(), last);
-        List<Letter> answers = new ArrayList<>();
+        List<InFlightMessage> answers = new ArrayList<>();
         cluster.lose(letter -> isAnswerIn(round, letter.body()) && answers.add(letter));
 
         cluster.says("c", new Message.Prepare(round, ImmutableList.of()));
@@ -316,12 +318,12 @@ final class RareCasesTest {
 
     @Test
     void aBallotStandsForOneView() {
-        Conversation cluster = of("a", "b", "c");
+        MembershipCluster cluster = of("a", "b", "c");
         View known = cluster.get("a").view();
         View one = new ViewBuilder(known, Rules.ALL).view();
         View other = new ViewBuilder(one, Rules.ALL).view();
         Round round = new Round(known.clusterId(), known.generation(), new Ballot(1000, "c"));
-        List<Letter> answers = new ArrayList<>();
+        List<InFlightMessage> answers = new ArrayList<>();
         cluster.lose(
                 letter ->
                         letter.body() instanceof Message.Prepare
@@ -339,7 +341,7 @@ final class RareCasesTest {
         assertThat(cluster.violations()).isEmpty();
     }
 
-    private static boolean isAnswer(Letter letter, Round round) {
+    private static boolean isAnswer(InFlightMessage letter, Round round) {
         return letter.to().equals("c") && isAnswerIn(round, letter.body());
     }
 
@@ -361,7 +363,8 @@ final class RareCasesTest {
 
     @Test
     void aPingThatWasRecordedBeforeTheLastRestartGetsNoAnswer() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         List<Message> recorded = new ArrayList<>();
         cluster.start("a", "b", "c").runFor(Duration.ofSeconds(1));
         cluster.lose(
@@ -377,7 +380,8 @@ final class RareCasesTest {
 
     @Test
     void aRecordedPingOfAnEarlierIdentityTakesNoAnswerFromThePresentOne() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         List<Message> pings = new ArrayList<>();
         cluster.lose(
                 letter ->
@@ -398,8 +402,9 @@ final class RareCasesTest {
 
     @Test
     void aFewServersFallIntoStep() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
-        Duration period = Conversation.quick().gossipInterval();
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        Duration period = MembershipCluster.quick().gossipInterval();
         List.of("a", "b", "c").forEach(it -> cluster.start(it).runFor(period.dividedBy(3)));
         cluster.runFor(period.multipliedBy(50).plus(period.dividedBy(2)));
         List<Moment> pings = new ArrayList<>();

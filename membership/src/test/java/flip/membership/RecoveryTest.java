@@ -15,14 +15,15 @@ import org.junit.jupiter.api.Test;
 final class RecoveryTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private static Conversation formed(String... ids) {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, ids);
+    private static MembershipCluster formed(String... ids) {
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
         return cluster.start(ids).runFor(SECOND);
     }
 
     @Test
     void theOnlySurvivorGoesOnAndTheLostServersReturnAsNewOnes() {
-        Conversation cluster = formed("a", "b", "c");
+        MembershipCluster cluster = formed("a", "b", "c");
         View before = cluster.get("a").view();
         cluster.crash("b", "c").loseDisk("b").loseDisk("c").runFor(SECOND);
 
@@ -49,7 +50,7 @@ final class RecoveryTest {
 
     @Test
     void aLostServerWithItsOldDiskSwitchesToTheNewCluster() {
-        Conversation cluster = formed("a", "b", "c");
+        MembershipCluster cluster = formed("a", "b", "c");
         cluster.crash("b", "c").runFor(SECOND);
         cluster.recover("a", "b", "c");
         cluster.runFor(SECOND);
@@ -65,7 +66,7 @@ final class RecoveryTest {
     /** A stranger may keep the order back until the next partition. */
     @Test
     void anOrderThatArrivesLongAfterItWasGivenUpIsNotFollowed() {
-        Conversation cluster =
+        MembershipCluster cluster =
                 recoveryWithout(it -> it instanceof Message.RecoveryAsked asked && asked.ordered());
         assertThat(cluster.noticesWith("b did not answer")).isNotEmpty();
 
@@ -76,7 +77,7 @@ final class RecoveryTest {
 
     @Test
     void anOrderThatIsGivenUpAfterItWasSentSaysThatVotersMayHaveFollowed() {
-        Conversation cluster =
+        MembershipCluster cluster =
                 recoveryWithout(
                         it -> it instanceof Message.RecoveryAnswered answer && answer.ordered());
 
@@ -85,8 +86,8 @@ final class RecoveryTest {
     }
 
     /** Loses three of five voters, and tries a recovery while these messages are held back. */
-    private static Conversation recoveryWithout(Predicate<Message.Body> held) {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
+    private static MembershipCluster recoveryWithout(Predicate<Message.Body> held) {
+        MembershipCluster cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("c", "d", "e").runFor(SECOND);
         cluster.hold(it -> held.test(it.message().body()));
         cluster.recover("a", "c", "d", "e");
@@ -96,7 +97,7 @@ final class RecoveryTest {
 
     @Test
     void allSurvivorsFollowTheOrder() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
+        MembershipCluster cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("c", "d", "e").runFor(SECOND);
 
         cluster.recover("b", "c", "d", "e");
@@ -109,7 +110,7 @@ final class RecoveryTest {
 
     @Test
     void recoveryIsRefusedWhileAQuorumIsReached() {
-        Conversation cluster = formed("a", "b", "c");
+        MembershipCluster cluster = formed("a", "b", "c");
         View before = cluster.get("a").view();
         cluster.crash("c").runFor(SECOND);
 
@@ -125,7 +126,7 @@ final class RecoveryTest {
 
     @Test
     void recoveryIsRefusedWhileAnotherVoterHearsALostOne() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
+        MembershipCluster cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("d", "e").cutBoth("a", "c").cutBoth("b", "c").cut("a", "b").mend("c", "b");
         cluster.mend("a", "b").runFor(SECOND);
 
@@ -140,7 +141,8 @@ final class RecoveryTest {
     /** No view names its identity yet, and it has proven none. */
     @Test
     void aFirstRecoveryIsRefusedWhileALostVoterIsHeard() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         cluster.cut("a", "b").start("a", "b").runFor(SECOND);
 
         cluster.recover("a", "b", "c");
@@ -150,7 +152,7 @@ final class RecoveryTest {
 
     @Test
     void recoveryIsRefusedWhileARemainingVoterIsSilent() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
+        MembershipCluster cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("c", "d", "e").cutBoth("a", "b").runFor(SECOND);
 
         cluster.recover("a", "c", "d", "e");
@@ -160,7 +162,7 @@ final class RecoveryTest {
 
     @Test
     void aDifferingFileIsReportedBeforeAnythingIsReleased() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
+        MembershipCluster cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("c", "d", "e").runFor(SECOND);
         cluster.offers("b", 2, 77);
 
@@ -176,7 +178,8 @@ final class RecoveryTest {
 
     @Test
     void aClusterCanFormBeforeAllItsVotersExist() {
-        Conversation cluster = new Conversation(Conversation.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster =
+                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         cluster.start("a", "b").runFor(SECOND);
         assertThat(cluster.get("a").view().isFormed()).isFalse();
 
@@ -194,7 +197,7 @@ final class RecoveryTest {
 
     @Test
     void oneOfTwoSeparateRecoveriesGivesWay() {
-        Conversation cluster = formed("a", "b", "c");
+        MembershipCluster cluster = formed("a", "b", "c");
         cluster.crash("c").cutBoth("a", "b").runFor(SECOND);
         cluster.recover("a", "b", "c");
         cluster.recover("b", "a", "c");
@@ -210,7 +213,7 @@ final class RecoveryTest {
 
     @Test
     void twoEqualOrdersAtTheSameTimeMakeOneCluster() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
+        MembershipCluster cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("c", "d", "e").runFor(SECOND);
 
         cluster.recover("a", "c", "d", "e");
@@ -223,7 +226,7 @@ final class RecoveryTest {
 
     @Test
     void theOrderSurvivesARestart() {
-        Conversation cluster = formed("a", "b", "c", "d", "e");
+        MembershipCluster cluster = formed("a", "b", "c", "d", "e");
         cluster.crash("c", "d", "e").runFor(SECOND);
         cluster.recover("a", "c", "d", "e");
         cluster.runUntil(() -> cluster.noticesWith("starts anew").size() == 2);
@@ -236,7 +239,7 @@ final class RecoveryTest {
 
     @Test
     void aLostServerThatComesBackTooEarlyIsReported() {
-        Conversation cluster = formed("a", "b", "c");
+        MembershipCluster cluster = formed("a", "b", "c");
         cluster.crash("b", "c").runFor(SECOND);
         cluster.recover("a", "b", "c");
         cluster.runUntil(() -> !cluster.noticesWith("starts anew").isEmpty());
@@ -254,12 +257,12 @@ final class RecoveryTest {
     /** The new file may omit the lost voters, or still name them. */
     @Test
     void aNewFileMayOmitTheLostServers() {
-        Conversation cluster = formed("a", "b", "c");
+        MembershipCluster cluster = formed("a", "b", "c");
         cluster.crash("b", "c").runFor(SECOND);
         cluster.recover("a", "b", "c");
         cluster.runFor(SECOND);
 
-        cluster.offers("a", Files.of(2, Conversation.quick(), "a"));
+        cluster.offers("a", Files.of(2, MembershipCluster.quick(), "a"));
         cluster.runFor(SECOND);
 
         View view = cluster.get("a").view();

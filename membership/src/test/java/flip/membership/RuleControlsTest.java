@@ -15,25 +15,27 @@ import org.junit.jupiter.api.Test;
  */
 final class RuleControlsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final Duration LEASE = Conversation.quick().pingTimeout();
+    private static final Duration LEASE = MembershipCluster.quick().pingTimeout();
 
-    private static Conversation formed(Rules rules, String... servers) {
-        return new Conversation(Conversation.quick(), rules, servers).start(servers).runFor(SECOND);
+    private static MembershipCluster formed(Rules rules, String... servers) {
+        return new MembershipCluster(MembershipCluster.quick(), rules, servers)
+                .start(servers)
+                .runFor(SECOND);
     }
 
-    private static long nextEpoch(Conversation all) {
+    private static long nextEpoch(MembershipCluster all) {
         return nextEpoch(all, "a");
     }
 
-    private static long nextEpoch(Conversation all, String of) {
+    private static long nextEpoch(MembershipCluster all, String of) {
         return all.get(of).view().epoch() + 1;
     }
 
-    private static boolean hasAccepted(Conversation all, String server, long epoch) {
+    private static boolean hasAccepted(MembershipCluster all, String server, long epoch) {
         return !all.noticesWith(" " + server + ": accepted view " + epoch + " ").isEmpty();
     }
 
-    private static boolean isAgreement(Letter letter) {
+    private static boolean isAgreement(InFlightMessage letter) {
         Message.Body body = letter.body();
         return body instanceof Message.Prepare
                 || body instanceof Message.Promised
@@ -47,8 +49,8 @@ final class RuleControlsTest {
      * Server a is cut off from three of five voters. The proposer b asks c to accept that a is
      * down, and dies before it asks the others. At that moment the link heals.
      */
-    private static Conversation oneVoterAccepted(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c", "d", "e");
+    private static MembershipCluster oneVoterAccepted(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
         all.lose(
@@ -62,10 +64,11 @@ final class RuleControlsTest {
 
     @Test
     void withoutR3AProposalThatOneVoterAcceptedTakesDownAHealthyServer() {
-        Conversation off = oneVoterAccepted(Rules.without(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN));
+        MembershipCluster off =
+                oneVoterAccepted(Rules.without(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN));
         assertThat(off.get("a").incarnation().number()).as("its first life ended").isGreaterThan(1);
 
-        Conversation on = oneVoterAccepted(Rules.ALL);
+        MembershipCluster on = oneVoterAccepted(Rules.ALL);
         assertThat(on.get("a").incarnation().number()).isEqualTo(1);
         assertThat(on.view("a")).isEqualTo("a up, b down, c up, d up, e up");
         assertThat(on.isLeased("a")).isTrue();
@@ -75,8 +78,8 @@ final class RuleControlsTest {
      * Voters a and b accept the view that admits c again and ends the generation. The last answer
      * to the proposer a is late. Meanwhile b asks for an exclusion.
      */
-    private static Conversation anAnswerIsLate(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c").crash("c");
+    private static MembershipCluster anAnswerIsLate(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c").crash("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).loseDisk("c");
         all.hold(
                 letter ->
@@ -98,7 +101,7 @@ final class RuleControlsTest {
         assertThat(anAnswerIsLate(Rules.without(Rule.CHANGE_ONLY_ON_CHOSEN)).violations())
                 .anyMatch(broken -> broken.startsWith("I1: "));
 
-        Conversation on = anAnswerIsLate(Rules.ALL);
+        MembershipCluster on = anAnswerIsLate(Rules.ALL);
         assertThat(on.violations()).isEmpty();
         assertThat(on.view("a")).isEqualTo("a up, b down, c up");
     }
@@ -107,8 +110,8 @@ final class RuleControlsTest {
      * Server a is cut off, and b accepts that it is down. The message to c is late, and a reaches b
      * again.
      */
-    private static Conversation aQuestionIsLate(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c");
+    private static MembershipCluster aQuestionIsLate(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c");
         long epoch = nextEpoch(all);
         all.isolate("a");
         all.hold(letter -> letter.to().equals("c") && letter.body() instanceof Message.Accept);
@@ -129,8 +132,8 @@ final class RuleControlsTest {
      * Voters a and b accept the view that admits c again. They do not hear each other's answers
      * until c is gone.
      */
-    private static Conversation nobodyKnowsThatItIsChosen(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c").crash("c");
+    private static MembershipCluster nobodyKnowsThatItIsChosen(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c").crash("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).loseDisk("c");
         long epoch = nextEpoch(all);
         all.lose(letter -> letter.body() instanceof Message.Accepted);
@@ -141,7 +144,7 @@ final class RuleControlsTest {
 
     @Test
     void withoutR9AnUnchosenViewBlocksGrantsForEver() {
-        Conversation off = nobodyKnowsThatItIsChosen(Rules.without(Rule.REPAIR_UNCHOSEN));
+        MembershipCluster off = nobodyKnowsThatItIsChosen(Rules.without(Rule.REPAIR_UNCHOSEN));
         assertThat(List.of(off.isLeased("a"), off.isLeased("b"))).containsOnly(false);
         assertThat(off.view("a")).isEqualTo("a up, b up, c down");
         assertThat(off.get("a").members(off.now()))
@@ -149,7 +152,7 @@ final class RuleControlsTest {
                 .extracting(MemberStatus::reached)
                 .isEqualTo(true);
 
-        Conversation on = nobodyKnowsThatItIsChosen(Rules.ALL);
+        MembershipCluster on = nobodyKnowsThatItIsChosen(Rules.ALL);
         assertThat(List.of(on.isLeased("a"), on.isLeased("b"))).containsOnly(true);
     }
 
@@ -157,8 +160,8 @@ final class RuleControlsTest {
      * Server a is cut off from three of five voters. Voters b and c accept that it is down. Nobody
      * else is asked, and the links heal. So d and e, which reach a, refuse for ever.
      */
-    private static Conversation anEndIsHalfAccepted(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c", "d", "e");
+    private static MembershipCluster anEndIsHalfAccepted(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
         all.lose(
@@ -173,7 +176,7 @@ final class RuleControlsTest {
 
     @Test
     void withoutR9VotersStayBoundByADownThatTheOthersRefuse() {
-        Conversation off = anEndIsHalfAccepted(Rules.without(Rule.UNCHOSEN_DOWN_IS_UNDONE));
+        MembershipCluster off = anEndIsHalfAccepted(Rules.without(Rule.UNCHOSEN_DOWN_IS_UNDONE));
         off.notices().clear();
         off.runFor(SECOND);
         assertThat(off.noticesWith("vote on Down[server=a"))
@@ -185,7 +188,7 @@ final class RuleControlsTest {
         assertUndone(anEndIsHalfAccepted(Rules.ALL));
     }
 
-    private static void assertUndone(Conversation all) {
+    private static void assertUndone(MembershipCluster all) {
         assertThat(all.violations()).isEmpty();
         assertThat(all.get("a").incarnation().number()).isEqualTo(1);
         all.notices().clear();
@@ -199,8 +202,9 @@ final class RuleControlsTest {
      * The same with other voters that accepted "a down": b, and maybe another one. From the moment
      * when a is reached again, some messages never arrive.
      */
-    private static Conversation anEndIsAcceptedBy(String last, Predicate<Letter> never) {
-        Conversation all = formed(Rules.ALL, "a", "b", "c", "d", "e");
+    private static MembershipCluster anEndIsAcceptedBy(
+            String last, Predicate<InFlightMessage> never) {
+        MembershipCluster all = formed(Rules.ALL, "a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
         all.lose(letter -> letter.body() instanceof Message.Relay || isAccept(letter, last));
@@ -210,7 +214,7 @@ final class RuleControlsTest {
         return all.runFor(SECOND).heal().lose(never).runFor(SECOND.multipliedBy(2));
     }
 
-    private static boolean isAccept(Letter letter, String butTo) {
+    private static boolean isAccept(InFlightMessage letter, String butTo) {
         return letter.body() instanceof Message.Accept && !letter.to().equals(butTo);
     }
 
@@ -219,7 +223,7 @@ final class RuleControlsTest {
      */
     @Test
     void r9DoesNotWaitForEverForAVoterBehindRelays() {
-        Conversation all = anEndIsAcceptedBy("b", letter -> letter.isBetween("b", "d"));
+        MembershipCluster all = anEndIsAcceptedBy("b", letter -> letter.isBetween("b", "d"));
 
         assertThat(all.get("b").members(all.now()))
                 .extractingByKey(new ServerId("d"))
@@ -241,7 +245,7 @@ final class RuleControlsTest {
 
     @Test
     void r9FinishesAHalfAcceptedDownOfADeadServer() {
-        Conversation all = formed(Rules.ALL, "a", "b", "c", "d", "e").crash("a");
+        MembershipCluster all = formed(Rules.ALL, "a", "b", "c", "d", "e").crash("a");
         long epoch = nextEpoch(all, "b");
         all.lose(letter -> letter.body() instanceof Message.Accept);
         all.runUntil(() -> hasAccepted(all, "b", epoch)).runFor(SECOND);

@@ -40,7 +40,7 @@ final class Transcript {
         return this;
     }
 
-    void said(Moment now, Letter letter, boolean arrives) {
+    void said(Moment now, InFlightMessage letter, boolean arrives) {
         if (omitted.contains(letter.body().getClass())) {
             return;
         }

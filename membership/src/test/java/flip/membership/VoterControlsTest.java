@@ -11,10 +11,12 @@ import org.junit.jupiter.api.Test;
  */
 final class VoterControlsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final Duration LEASE = Conversation.quick().pingTimeout();
+    private static final Duration LEASE = MembershipCluster.quick().pingTimeout();
 
-    private static Conversation formed(Rules rules, String... servers) {
-        return new Conversation(Conversation.quick(), rules, servers).start(servers).runFor(SECOND);
+    private static MembershipCluster formed(Rules rules, String... servers) {
+        return new MembershipCluster(MembershipCluster.quick(), rules, servers)
+                .start(servers)
+                .runFor(SECOND);
     }
 
     /** Returns whether the message carries a whole view. */
@@ -28,8 +30,8 @@ final class VoterControlsTest {
      * The voter c is cut off, and another machine replaces it. Then b is cut off from both other
      * voters. It reaches only the old c, which never hears of its successor.
      */
-    private static Conversation aReplacedVoterStillGrants(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c").isolate("c");
+    private static MembershipCluster aReplacedVoterStillGrants(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c").isolate("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).start("c'");
         all.runUntil(() -> all.view("b").equals("a up, b up, c up")).runFor(SECOND);
         all.heal().cutBoth("a", "c").cutBoth("a", "b").cutBoth("b", "c'").cutBoth("b", "c");
@@ -47,8 +49,8 @@ final class VoterControlsTest {
     }
 
     /** A voter loses its disk, and comes back as a new voter in the next generation. */
-    private static Conversation aVoterIsReplaced(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c").crash("c").loseDisk("c");
+    private static MembershipCluster aVoterIsReplaced(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c").crash("c").loseDisk("c");
         all.runUntil(() -> all.view("a").endsWith("c down"));
         long generation = all.get("a").view().generation();
         all.notices().clear();
@@ -58,7 +60,7 @@ final class VoterControlsTest {
 
     @Test
     void withoutR13AllServersReleaseTheirDataWhenTheVotersChange() {
-        Conversation off = aVoterIsReplaced(Rules.without(Rule.LEASE_CARRIES_OVER));
+        MembershipCluster off = aVoterIsReplaced(Rules.without(Rule.LEASE_CARRIES_OVER));
         assertThat(off.noticesWith(" a: no lease")).isNotEmpty();
         assertThat(off.noticesWith(" b: no lease")).isNotEmpty();
 
@@ -66,8 +68,8 @@ final class VoterControlsTest {
     }
 
     /** All voters lose their disks together, while n is cut off and still has their grants. */
-    private static Conversation allVotersBeginAnew(Rules rules) {
-        Conversation all = formed(rules, "a", "b", "c", "n").isolate("n").crash("a", "b", "c");
+    private static MembershipCluster allVotersBeginAnew(Rules rules) {
+        MembershipCluster all = formed(rules, "a", "b", "c", "n").isolate("n").crash("a", "b", "c");
         all.loseDisk("a").loseDisk("b").loseDisk("c").start("a", "b", "c");
         return all.runFor(SECOND);
     }
@@ -77,7 +79,7 @@ final class VoterControlsTest {
         assertThat(allVotersBeginAnew(Rules.without(Rule.FORMATION_WAITS)).violations())
                 .contains("I3: a and n hold leases of two clusters at once");
 
-        Conversation on = allVotersBeginAnew(Rules.ALL);
+        MembershipCluster on = allVotersBeginAnew(Rules.ALL);
         assertThat(on.violations()).isEmpty();
         assertThat(on.isLeased("a")).isTrue();
     }

@@ -175,7 +175,7 @@ final class Acquirer {
         boolean released = isReleased(placed, terms);
         return terms.mayHold()
                 && released
-                && lastWill.allows(placed.spec().tool())
+                && lastWill.allows(placed.spec().resourceAgent())
                 && fences.allow(placed.spec())
                 && isReady(placed, terms);
     }
@@ -196,7 +196,7 @@ final class Acquirer {
         boolean overdue = !pendingGroup.overdueAt().isAfter(terms.now());
         if (overdue && pendingGroup.markWarned()) {
             actions.add(
-                    new Action.Tell(
+                    new Action.Publish(
                             new Notice.Warned(
                                     placed
                                             + " is acquired although "

@@ -41,5 +41,5 @@ sealed interface Action {
     record Defend(DatumName name) implements Action {}
 
     /** Report a notice. */
-    record Tell(Notice notice) implements Action {}
+    record Publish(Notice notice) implements Action {}
 }

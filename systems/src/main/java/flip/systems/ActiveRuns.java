@@ -8,8 +8,8 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +71,7 @@ final class ActiveRuns {
                         configuredDatum.spec().name(),
                         configuredDatum.datum().id(),
                         verb,
-                        configuredDatum.spec().tool(),
+                        configuredDatum.spec().resourceAgent(),
                         configuredDatum.datum().configJson(),
                         environment(verb, configuredDatum, snapshot.leaseUntil().since(now)),
                         configuredDatum.spec().timeout(),
@@ -135,7 +135,10 @@ final class ActiveRuns {
      */
     Optional<Action> hurry(Holding holding) {
         return Optional.ofNullable(runs.get(holding.run()))
-                .filter(run -> run.verb() == Verb.DOWN && run.tool() instanceof Tool.Driver)
+                .filter(
+                        run ->
+                                run.verb() == Verb.DOWN
+                                        && run.resourceAgent() instanceof ResourceAgent.Driver)
                 .map(run -> new Action.Hurry(run.id(), answerLimit()));
     }
 

@@ -6,7 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.placement.PlacedGroup;
@@ -50,7 +50,7 @@ final class AssignmentChanges {
         if (isRevised(before, after) && !after.revision().summary().isEmpty()) {
             changes.add(
                     0,
-                    new Action.Tell(
+                    new Action.Publish(
                             new Notice.Revised(
                                     after.view().configVersion().version(),
                                     after.revision().sentence(),
@@ -59,7 +59,7 @@ final class AssignmentChanges {
         for (Move move : moves.keySet()) {
             for (String name : names(moves.get(move))) {
                 changes.add(
-                        new Action.Tell(
+                        new Action.Publish(
                                 new Notice.Assigned(
                                         after.epoch(),
                                         move.system,
@@ -81,24 +81,27 @@ final class AssignmentChanges {
     private static List<Action> fitnessChanges(View before, Plan plan) {
         View after = plan.view();
         List<Action> changes = new ArrayList<>();
-        for (Remark remark : before.remarks()) {
-            if (remark.fitness() != Fitness.FIT
-                    && after.isUp(remark.server())
-                    && after.fitness(remark.server(), remark.system()) == Fitness.FIT) {
+        for (ServerCondition serverCondition : before.serverConditions()) {
+            if (serverCondition.fitness() != Fitness.FIT
+                    && after.isUp(serverCondition.server())
+                    && after.fitness(serverCondition.server(), serverCondition.system())
+                            == Fitness.FIT) {
                 changes.add(
-                        new Action.Tell(
+                        new Action.Publish(
                                 new Notice.FitnessAgreed(
-                                        remark.server() + " is fit for " + remark.system(),
+                                        serverCondition.server()
+                                                + " is fit for "
+                                                + serverCondition.system(),
                                         false)));
             }
         }
-        for (Remark remark : after.remarks()) {
-            if (!before.exclusions().contains(remark.entry())) {
+        for (ServerCondition serverCondition : after.serverConditions()) {
+            if (!before.exclusions().contains(serverCondition.entry())) {
                 changes.add(
-                        new Action.Tell(
+                        new Action.Publish(
                                 new Notice.FitnessAgreed(
-                                        remark.sentence() + stays(remark, plan),
-                                        remark.fitness() == Fitness.UNFIT)));
+                                        serverCondition.sentence() + stays(serverCondition, plan),
+                                        serverCondition.fitness() == Fitness.UNFIT)));
             }
         }
         return changes;
@@ -149,9 +152,9 @@ final class AssignmentChanges {
         return Placement.obstacle(there.spec(), plan.view(), server, there.group());
     }
 
-    private static String stays(Remark remark, Plan plan) {
-        return remark.fitness() == Fitness.UNFIT
-                        && plan.owners(remark.system()).contains(remark.server())
+    private static String stays(ServerCondition serverCondition, Plan plan) {
+        return serverCondition.fitness() == Fitness.UNFIT
+                        && plan.owners(serverCondition.system()).contains(serverCondition.server())
                 ? "; it keeps its data while no other server is known to be fit"
                 : "";
     }

@@ -35,7 +35,7 @@ final class ConflictResolver {
 
     private final Rules rules;
     private final List<Action> actions;
-    private final Map<DatumName, Told> lastNotices = new TreeMap<>();
+    private final Map<DatumName, LastNotice> lastNotices = new TreeMap<>();
     private long count;
     private Moment sweepAt = Moment.NEVER;
     private int toldSinceSweep;
@@ -48,7 +48,7 @@ final class ConflictResolver {
      * @param at moment of the notice
      * @param repeats number of equal conflicts since, which were not reported
      */
-    private record Told(String what, Optional<String> rival, Moment at, long repeats) {}
+    private record LastNotice(String what, Optional<String> rival, Moment at, long repeats) {}
 
     ConflictResolver(Rules rules, List<Action> actions) {
         this.rules = rules;
@@ -111,24 +111,24 @@ final class ConflictResolver {
             sweepAt = now.plus(REPORT_PERIOD);
             toldSinceSweep = 0;
         }
-        Optional<Told> same =
+        Optional<LastNotice> same =
                 Optional.ofNullable(lastNotices.get(name))
                         .filter(last -> !last.at().plus(NOTICE_RETENTION).isBefore(now))
                         .filter(last -> last.what().equals(consequence));
         if (same.filter(last -> now.isBefore(last.at().plus(REPORT_PERIOD))).isPresent()) {
-            Told last = same.get();
+            LastNotice last = same.get();
             lastNotices.put(
-                    name, new Told(consequence, last.rival(), last.at(), last.repeats() + 1));
+                    name, new LastNotice(consequence, last.rival(), last.at(), last.repeats() + 1));
             return;
         }
         Optional<String> lasting = Optional.of(rival).filter(it -> stays);
-        lastNotices.put(name, new Told(consequence, lasting, now, 0));
+        lastNotices.put(name, new LastNotice(consequence, lasting, now, 0));
         if (stays && ++toldSinceSweep > MAX_NOTICES) {
             return; // The status still names the rival.
         }
-        long repeats = same.map(Told::repeats).orElse(0L);
+        long repeats = same.map(LastNotice::repeats).orElse(0L);
         actions.add(
-                new Action.Tell(
+                new Action.Publish(
                         new Notice.Warned(
                                 name
                                         + " is claimed by another host, "

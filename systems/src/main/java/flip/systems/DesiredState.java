@@ -2,7 +2,7 @@ package flip.systems;
 
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -27,7 +27,7 @@ final class DesiredState {
     private boolean news = true;
 
     /** Starts with a plan in which nobody holds anything, because there is no view yet. */
-    DesiredState(ServerId self, Catalog file) {
+    DesiredState(ServerId self, ClusterSpec file) {
         this.self = self;
         plan = new Plan(file, view, self);
     }

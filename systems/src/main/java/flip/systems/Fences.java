@@ -5,7 +5,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * Fences that the data of a system wait for. The first server of the system that is up runs them,
- * and tells the others by a {@link Remark}.
+ * and tells the others by a {@link ServerCondition}.
  */
 final class Fences {
     private final ServerId self;
@@ -31,7 +31,7 @@ final class Fences {
 
     private final Set<Fence> ended = new LinkedHashSet<>();
     private final List<Fence> due = new ArrayList<>();
-    private final List<Exclusion> remarks = new ArrayList<>();
+    private final List<Exclusion> serverConditions = new ArrayList<>();
 
     Fences(ServerId self, List<Action> actions) {
         this.self = self;
@@ -48,7 +48,7 @@ final class Fences {
             open.clear(); // The waits begin again after the pause.
             return;
         }
-        remarks.clear();
+        serverConditions.clear();
         List<Fence> all = new ArrayList<>();
         for (SystemSpec spec : plan.systems().values()) {
             if (spec.supervision().fence().isPresent() && spec.servers().contains(self)) {
@@ -71,11 +71,12 @@ final class Fences {
                         fence,
                         leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER,
                         Moment::earlier);
-        if (spec.servers().stream().anyMatch(by -> view.exclusions().contains(remark(by, fence)))) {
+        if (spec.servers().stream()
+                .anyMatch(by -> view.exclusions().contains(serverCondition(by, fence)))) {
             ended.add(fence);
         } else if (!until.isAfter(now) && ended.add(fence)) {
             actions.add(
-                    new Action.Tell(
+                    new Action.Publish(
                             new Notice.Warned(
                                     "the fence of "
                                             + fence.server()
@@ -85,7 +86,7 @@ final class Fences {
         }
         boolean first = spec.servers().stream().filter(view::isUp).limit(1).anyMatch(self::equals);
         if (first && ended.contains(fence)) {
-            remarks.add(remark(self, fence));
+            serverConditions.add(serverCondition(self, fence));
         } else if (first && leased) {
             due.add(fence);
         }
@@ -106,7 +107,7 @@ final class Fences {
         return needed;
     }
 
-    private static Exclusion remark(ServerId by, Fence fence) {
+    private static Exclusion serverCondition(ServerId by, Fence fence) {
         Incarnation incarnation = fence.incarnation();
         String which =
                 fence.server()
@@ -114,7 +115,7 @@ final class Fences {
                         + Long.toHexString(incarnation.identity())
                         + ", incarnation "
                         + incarnation.number();
-        return new Remark(by, fence.system(), Remark.FENCED, which).entry();
+        return new ServerCondition(by, fence.system(), ServerCondition.FENCED, which).entry();
     }
 
     /** Returns whether data of the system may be acquired. */
@@ -133,8 +134,8 @@ final class Fences {
         return due.isEmpty() ? List.of() : List.copyOf(due);
     }
 
-    List<Exclusion> remarks() {
-        return remarks;
+    List<Exclusion> serverConditions() {
+        return serverConditions;
     }
 
     Moment wakeAt() {

@@ -9,7 +9,7 @@ import flip.membership.protocol.PossibleHoldings;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class Holdings {
     private final Multiset<String> configurationTexts = LinkedHashMultiset.create();
 
     /** Tools of the held data. */
-    private final Multiset<Tool> tools = LinkedHashMultiset.create();
+    private final Multiset<ResourceAgent> resourceAgents = LinkedHashMultiset.create();
 
     /** Set until this server has settled while it was up: its host may have foreign data. */
     private boolean foreign;
@@ -174,7 +174,8 @@ final class Holdings {
         if (holding.isHeld()) {
             holding.variants()
                     .forEach(variant -> configurationTexts.add(variant.configurationText()));
-            holding.variants().forEach(variant -> tools.add(variant.spec().tool()));
+            holding.variants()
+                    .forEach(variant -> resourceAgents.add(variant.spec().resourceAgent()));
             if (!holding.isAliveOrStarting()) {
                 toBeReleased.put(holding.name(), holding);
                 idsToBeReleased.add(holding.name().datum());
@@ -186,7 +187,8 @@ final class Holdings {
         if (holding.isHeld()) {
             holding.variants()
                     .forEach(variant -> configurationTexts.remove(variant.configurationText()));
-            holding.variants().forEach(variant -> tools.remove(variant.spec().tool()));
+            holding.variants()
+                    .forEach(variant -> resourceAgents.remove(variant.spec().resourceAgent()));
             if (!holding.isAliveOrStarting()) {
                 toBeReleased.remove(holding.name());
                 idsToBeReleased.remove(holding.name().datum());
@@ -254,8 +256,8 @@ final class Holdings {
     }
 
     /** Tools of the held data. */
-    Set<Tool> tools() {
-        return tools.elementSet();
+    Set<ResourceAgent> resourceAgents() {
+        return resourceAgents.elementSet();
     }
 
     /** Returns whether a datum with the same id, of another system, is being released here. */

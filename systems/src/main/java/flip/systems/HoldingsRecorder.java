@@ -9,7 +9,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.CatalogCache;
+import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.placement.Plan;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ import java.util.TreeSet;
  */
 final class HoldingsRecorder {
     private final ServerId self;
-    private final CatalogCache catalogCache;
+    private final ClusterSpecCache catalogCache;
     private final Holdings holdings;
 
     /** Plans of the states that are on their way to the disk. */
@@ -37,7 +37,7 @@ final class HoldingsRecorder {
     private Optional<PersistentState> last = Optional.empty();
     private Optional<Plan> durable = Optional.empty();
 
-    HoldingsRecorder(ServerId self, CatalogCache catalogCache, Holdings holdings) {
+    HoldingsRecorder(ServerId self, ClusterSpecCache catalogCache, Holdings holdings) {
         this.self = self;
         this.catalogCache = catalogCache;
         this.holdings = holdings;
@@ -96,8 +96,10 @@ final class HoldingsRecorder {
                                 Optional.of(persistentState.configurationText())
                                         .filter(text -> !text.isEmpty())
                                         .map(catalogCache::read)
-                                        .filter(catalog -> CatalogCache.isOf(view, catalog)))
-                .map(catalog -> new Plan(catalog, view, self));
+                                        .filter(
+                                                clusterSpec ->
+                                                        ClusterSpecCache.isOf(view, clusterSpec)))
+                .map(clusterSpec -> new Plan(clusterSpec, view, self));
     }
 
     private PossibleHoldings possibleHoldings(

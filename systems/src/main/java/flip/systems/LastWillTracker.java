@@ -6,7 +6,7 @@ import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -78,9 +78,9 @@ final class LastWillTracker {
     }
 
     /** R19: notes that a run of this tool has failed. */
-    void failed(Tool tool) {
+    void failed(ResourceAgent resourceAgent) {
         if (rules.has(Rule.FAILURE_TAKES_WILL_BACK)
-                && tool instanceof Tool.Driver driver
+                && resourceAgent instanceof ResourceAgent.Driver driver
                 && isWith(driver.named())) {
             uncertain = true;
         }
@@ -116,9 +116,11 @@ final class LastWillTracker {
      * that driver may. A driver that was asked to give it back must answer first: it may be
      * exiting.
      */
-    boolean allows(Tool tool) {
+    boolean allows(ResourceAgent resourceAgent) {
         return holder.isEmpty()
-                || (!takingBack && tool instanceof Tool.Driver driver && isWith(driver.named()));
+                || (!takingBack
+                        && resourceAgent instanceof ResourceAgent.Driver driver
+                        && isWith(driver.named()));
     }
 
     /**
@@ -130,7 +132,8 @@ final class LastWillTracker {
      * @param present epoch of the installed view
      * @param isOld whether a message with that number would soon be refused as a replay
      */
-    Step due(Moment now, Set<Tool> held, boolean whole, long present, LongPredicate isOld) {
+    Step due(
+            Moment now, Set<ResourceAgent> held, boolean whole, long present, LongPredicate isOld) {
         Optional<String> one = commonDriver(held);
         if (holder.isPresent()) {
             if (takingBack) {
@@ -147,9 +150,9 @@ final class LastWillTracker {
     }
 
     /** Driver that holds everything, if there is one. */
-    private Optional<String> commonDriver(Set<Tool> held) {
+    private Optional<String> commonDriver(Set<ResourceAgent> held) {
         return held.size() == 1
-                        && held.iterator().next() instanceof Tool.Driver driver
+                        && held.iterator().next() instanceof ResourceAgent.Driver driver
                         && ready.contains(driver.named())
                 ? Optional.of(driver.named())
                 : Optional.empty();
@@ -166,7 +169,7 @@ final class LastWillTracker {
      */
     Optional<LastWillMessages> made(
             Moment now,
-            Set<Tool> held,
+            Set<ResourceAgent> held,
             long present,
             Duration lease,
             ImmutableSortedMap<ServerId, Message> messages) {

@@ -3,7 +3,7 @@ package flip.systems;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.Supervision;
@@ -84,10 +84,10 @@ final class LocalFitness {
             excluded |= !plan.owners(system).contains(self);
         }
         String why = fitness == Fitness.WAITING ? failbackWords(spec) : reason;
-        Exclusion remark = new Remark(self, system, fitness.word(), why).entry();
+        Exclusion serverCondition = new ServerCondition(self, system, fitness.word(), why).entry();
         return excluded
-                ? List.of(new Exclusion(self, system, Exclusion.ALL), remark)
-                : List.of(remark);
+                ? List.of(new Exclusion(self, system, Exclusion.ALL), serverCondition)
+                : List.of(serverCondition);
     }
 
     private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing) {

@@ -10,9 +10,9 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogCache;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.Plan;
@@ -35,7 +35,7 @@ public final class Node {
     private static final int MAX_EFFECTS = 100_000;
 
     private final ServerId self;
-    private final CatalogCache catalogCache;
+    private final ClusterSpecCache catalogCache;
     private final Membership membership;
     private final Reconciler reconciler;
     private final HoldingsRecorder holdingsRecorder;
@@ -68,15 +68,15 @@ public final class Node {
      */
     public Node(
             ServerId self,
-            Catalog file,
-            CatalogReader reader,
+            ClusterSpec file,
+            ClusterSpecReader reader,
             Optional<PersistentState> persistentState,
             RandomGenerator random,
             Moment now,
             Rules rules) {
         this.self = self;
         lastStep = now;
-        catalogCache = new CatalogCache(reader, file);
+        catalogCache = new ClusterSpecCache(reader, file);
         reconciler =
                 new Reconciler(
                         self,
@@ -289,7 +289,7 @@ public final class Node {
                 effects.addAll(membership.awaits(now, await.servers()));
             } else if (action instanceof Action.Defend defend) {
                 world.defend(defend.name().system(), defend.name().datum());
-            } else if (action instanceof Action.Tell tell) {
+            } else if (action instanceof Action.Publish tell) {
                 world.publish(tell.notice());
             }
         }
@@ -306,7 +306,7 @@ public final class Node {
             case HAND_OVER ->
                     lastWill.made(
                                     now,
-                                    reconciler.tools(),
+                                    reconciler.resourceAgents(),
                                     view().epoch(),
                                     reconciler.desiredState().plan().timing().pingTimeout(),
                                     membership.lastWill(now))

@@ -8,11 +8,11 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ final class Reconciler {
     private final List<Action> actions = new ArrayList<>();
 
     /** Tools of everything that is held, or planned for this server, at the last reconciliation. */
-    private ImmutableSet<Tool> tools = ImmutableSet.of();
+    private ImmutableSet<ResourceAgent> resourceAgents = ImmutableSet.of();
 
     private boolean swept;
     private boolean releasingAll;
@@ -62,7 +62,7 @@ final class Reconciler {
     Reconciler(
             ServerId self,
             Rules rules,
-            Catalog file,
+            ClusterSpec file,
             List<ConfiguredDatum> leftBehind,
             boolean foreign,
             Moment now) {
@@ -149,7 +149,7 @@ final class Reconciler {
         Run run = runs.ended(id);
         if (!(runOutcome instanceof RunOutcome.Succeeded
                 || runOutcome instanceof RunOutcome.Unleased)) {
-            lastWill.failed(run.tool());
+            lastWill.failed(run.resourceAgent());
         }
         results.runEnded(now, run, runOutcome);
     }
@@ -214,7 +214,7 @@ final class Reconciler {
     }
 
     private void publish(Notice notice) {
-        actions.add(new Action.Tell(notice));
+        actions.add(new Action.Publish(notice));
     }
 
     // Decisions.
@@ -224,13 +224,15 @@ final class Reconciler {
         if (trigger.isNeeded(now, snapshot)) {
             reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
             reportReleased();
-            tools = Sets.union(holdings.tools(), desiredState.plan().tools()).immutableCopy();
+            resourceAgents =
+                    Sets.union(holdings.resourceAgents(), desiredState.plan().resourceAgents())
+                            .immutableCopy();
             if (swept && settlement.update(snapshot)) {
                 actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
             }
             boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
             Moment wakeAt = leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up);
-            if (wantedExclusions.update(now, swept, fences.remarks())) {
+            if (wantedExclusions.update(now, swept, fences.serverConditions())) {
                 // Before the next incarnation begins, which must know its exclusions.
                 int released = actions.indexOf(new Action.ReportReleased());
                 actions.add(
@@ -335,8 +337,8 @@ final class Reconciler {
     }
 
     /** Tools of everything that is held, or planned for this server. */
-    Set<Tool> tools() {
-        return tools;
+    Set<ResourceAgent> resourceAgents() {
+        return resourceAgents;
     }
 
     /** Next step for the last will. */
@@ -350,7 +352,7 @@ final class Reconciler {
                         && !releasingAll
                         && !desiredState.isPlanMissing();
         // Without data, a last will could only end a driver, and an incarnation.
-        Set<Tool> held = holdings.isAnythingHeld() ? tools() : ImmutableSet.of();
+        Set<ResourceAgent> held = holdings.isAnythingHeld() ? resourceAgents() : ImmutableSet.of();
         return lastWill.due(now, held, whole, desiredState.view().epoch(), isOld);
     }
 

@@ -5,8 +5,8 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import java.time.Duration;
@@ -156,6 +156,10 @@ final class Releaser {
     }
 
     private static boolean isJob(Holding holding) {
-        return holding.configuredDatum().spec().tool().name(Verb.DOWN).equals(Tool.JOBS);
+        return holding.configuredDatum()
+                .spec()
+                .resourceAgent()
+                .name(Verb.DOWN)
+                .equals(ResourceAgent.JOBS);
     }
 }

@@ -1,7 +1,7 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableSortedMap;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 
@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param system name of the system
  * @param datum id of the datum, and first argument
  * @param verb whether the run acquires or releases the datum
- * @param tool scripts or driver
+ * @param resourceAgent scripts or driver
  * @param configJson second argument
  * @param environment all variables that start with FLIP_
  * @param limit time after which the run is ended
@@ -24,13 +24,13 @@ public record Run(
         String system,
         String datum,
         Verb verb,
-        Tool tool,
+        ResourceAgent resourceAgent,
         String configJson,
         ImmutableSortedMap<String, String> environment,
         Duration limit,
         Duration answerLimit) {
     /** Configured name of the script, or of the driver. */
     public String script() {
-        return tool.name(verb);
+        return resourceAgent.name(verb);
     }
 }

@@ -4,8 +4,8 @@ import flip.membership.Notice;
 import flip.membership.protocol.Moment;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import java.time.Duration;
@@ -149,12 +149,12 @@ final class RunResults {
     }
 
     private void publish(Notice notice) {
-        actions.add(new Action.Tell(notice));
+        actions.add(new Action.Publish(notice));
     }
 
     /** Users of a job have configured neither alive nor down. */
     private static String word(Run run) {
-        if (run.script().equals(Tool.JOBS)) {
+        if (run.script().equals(ResourceAgent.JOBS)) {
             return run.verb() == Verb.ALIVE ? "start" : "stop";
         }
         return run.verb().word();

@@ -4,8 +4,8 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.SystemSpec;
 import java.util.List;
@@ -30,15 +30,15 @@ public final class StartSweep {
      *     state; then the data are unknown
      */
     public static ImmutableList<ConfiguredDatum> of(
-            CatalogReader reader, Optional<PersistentState> persistentState) {
+            ClusterSpecReader reader, Optional<PersistentState> persistentState) {
         ImmutableList.Builder<ConfiguredDatum> all = ImmutableList.builder();
         try {
             for (PossibleHoldings.Part part :
                     persistentState
                             .map(remembered -> remembered.possibleHoldings().parts())
                             .orElse(ImmutableList.of())) {
-                Catalog catalog = reader.read(part.configurationText());
-                part.data().forEach((system, data) -> all.addAll(named(catalog, system, data)));
+                ClusterSpec clusterSpec = reader.read(part.configurationText());
+                part.data().forEach((system, data) -> all.addAll(named(clusterSpec, system, data)));
             }
         } catch (IllegalArgumentException refused) {
             throw new IllegalArgumentException(
@@ -50,10 +50,11 @@ public final class StartSweep {
         return all.build();
     }
 
-    private static List<ConfiguredDatum> named(Catalog catalog, String system, Set<String> data) {
+    private static List<ConfiguredDatum> named(
+            ClusterSpec clusterSpec, String system, Set<String> data) {
         List<ConfiguredDatum> found =
-                Optional.ofNullable(catalog.systems().get(system)).stream()
-                        .flatMap(spec -> data(catalog, spec))
+                Optional.ofNullable(clusterSpec.systems().get(system)).stream()
+                        .flatMap(spec -> data(clusterSpec, spec))
                         .filter(configuredDatum -> data.contains(configuredDatum.datum().id()))
                         .toList();
         if (found.size() != data.size()) {
@@ -64,16 +65,17 @@ public final class StartSweep {
     }
 
     /** Lists all data that a server may hold by that configuration, if nothing else is known. */
-    public static ImmutableList<ConfiguredDatum> everything(ServerId self, Catalog catalog) {
-        return catalog.systems().values().stream()
+    public static ImmutableList<ConfiguredDatum> everything(
+            ServerId self, ClusterSpec clusterSpec) {
+        return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self))
-                .flatMap(spec -> data(catalog, spec))
+                .flatMap(spec -> data(clusterSpec, spec))
                 .collect(ImmutableList.toImmutableList());
     }
 
-    private static Stream<ConfiguredDatum> data(Catalog catalog, SystemSpec spec) {
+    private static Stream<ConfiguredDatum> data(ClusterSpec clusterSpec, SystemSpec spec) {
         return spec.groups().stream()
                 .flatMap(group -> group.data().stream())
-                .map(datum -> new ConfiguredDatum(catalog.configuration().text(), spec, datum));
+                .map(datum -> new ConfiguredDatum(clusterSpec.configuration().text(), spec, datum));
     }
 }

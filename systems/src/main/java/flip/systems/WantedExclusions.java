@@ -7,7 +7,7 @@ import com.google.common.collect.Streams;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.View;
 import flip.systems.LocalFitness.Standing;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Groups that this server asks not to be given: those whose {@code alive} fails here, and those
- * with a datum that cannot be released. The remarks of this server go with them.
+ * with a datum that cannot be released. The conditions of this server go with them.
  */
 final class WantedExclusions {
     /**
@@ -112,8 +112,8 @@ final class WantedExclusions {
                 .map(pendingGroups::exclusion);
     }
 
-    /** Any other remark would hide that the whole system has failed here. */
+    /** Any other condition would hide that the whole system has failed here. */
     private static boolean isUnfit(Exclusion entry) {
-        return Remark.in(entry).filter(it -> it.fitness() == Fitness.UNFIT).isPresent();
+        return ServerCondition.in(entry).filter(it -> it.fitness() == Fitness.UNFIT).isPresent();
     }
 }

@@ -2,7 +2,7 @@ package flip.systems;
 
 import static flip.systems.Given.answering;
 import static flip.systems.Given.at;
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.group;
 import static flip.systems.Given.server;
 import static flip.systems.Given.spec;
@@ -14,7 +14,7 @@ import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.Conflict;
@@ -29,12 +29,12 @@ class ConflictResolverTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
     private static final SystemSpec SPEC = spec(List.of("a", "b"), "1", "2");
 
-    private static Catalog answeringBy(Conflict conflict) {
-        return catalog(SERVERS, answering(SPEC, conflict));
+    private static ClusterSpec answeringBy(Conflict conflict) {
+        return clusterSpec(SERVERS, answering(SPEC, conflict));
     }
 
-    private static Stage holdingWithoutLease(Conflict conflict) {
-        Stage stage = holding(answeringBy(conflict));
+    private static ReconcilerFixture holdingWithoutLease(Conflict conflict) {
+        ReconcilerFixture stage = holding(answeringBy(conflict));
         stage.leasedUntil(at(0));
         assertThat(stage.reconcile()).isEmpty();
         return stage;
@@ -42,7 +42,7 @@ class ConflictResolverTest {
 
     @Test
     void aServerWithALeaseDefendsItsDatum() {
-        Stage stage = holding(answeringBy(Conflict.YIELD));
+        ReconcilerFixture stage = holding(answeringBy(Conflict.YIELD));
 
         assertThat(stage.hears(RIVAL, "1")).containsExactly("defend 1");
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
@@ -54,7 +54,7 @@ class ConflictResolverTest {
 
     @Test
     void aServerWithoutALeaseReleasesADatumUntilItHasOneAgain() {
-        Stage stage = holdingWithoutLease(Conflict.YIELD);
+        ReconcilerFixture stage = holdingWithoutLease(Conflict.YIELD);
 
         assertThat(stage.hears(RIVAL, "1")).containsExactly("down 1");
         assertThat(stage.notices)
@@ -71,7 +71,7 @@ class ConflictResolverTest {
 
     @Test
     void aFailedDownIsTriedAgainAlsoAfterAConflict() {
-        Stage stage = holdingWithoutLease(Conflict.YIELD);
+        ReconcilerFixture stage = holdingWithoutLease(Conflict.YIELD);
         stage.hears(RIVAL, "1");
 
         assertThat(stage.failsToRelease("1")).isEmpty();
@@ -82,7 +82,7 @@ class ConflictResolverTest {
 
     @Test
     void underDefendTheDatumIsNeverReleased() {
-        Stage stage = holdingWithoutLease(Conflict.DEFEND);
+        ReconcilerFixture stage = holdingWithoutLease(Conflict.DEFEND);
 
         assertThat(stage.hears(RIVAL, "1")).containsExactly("defend 1");
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
@@ -90,7 +90,7 @@ class ConflictResolverTest {
 
     @Test
     void underReportTheConflictIsOnlyReported() {
-        Stage stage = holdingWithoutLease(Conflict.REPORT);
+        ReconcilerFixture stage = holdingWithoutLease(Conflict.REPORT);
 
         assertThat(stage.hears(RIVAL, "1")).isEmpty();
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
@@ -103,8 +103,8 @@ class ConflictResolverTest {
 
     @Test
     void theNewestConfigurationDecidesTheReaction() {
-        Stage stage = holding(answeringBy(Conflict.YIELD));
-        Catalog next = catalog(1, SERVERS, answering(SPEC, Conflict.DEFEND));
+        ReconcilerFixture stage = holding(answeringBy(Conflict.YIELD));
+        ClusterSpec next = clusterSpec(1, SERVERS, answering(SPEC, Conflict.DEFEND));
         stage.says("b", 2);
         stage.says("c", 2);
         stage.installs(view(2, next, "a", "b", "c"), next);
@@ -116,11 +116,11 @@ class ConflictResolverTest {
 
     @Test
     void aGroupIsReleasedWhenARivalHasAPartOfIt() {
-        Catalog grouped =
-                catalog(
+        ClusterSpec grouped =
+                clusterSpec(
                         SERVERS,
                         spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group("g", "1", "2"))));
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
         stage.installs(view(1, grouped, "a", "b", "c"), grouped);
@@ -134,14 +134,14 @@ class ConflictResolverTest {
 
     @Test
     void aReplicatedDatumHasNoRivals() {
-        Catalog everywhere =
-                catalog(
+        ClusterSpec everywhere =
+                clusterSpec(
                         SERVERS,
                         spec(
                                 SystemSpec.Kind.REPLICATE,
                                 List.of("a", "b"),
                                 List.of(Given.group("1"))));
-        Stage stage = holding(everywhere);
+        ReconcilerFixture stage = holding(everywhere);
         stage.leasedUntil(at(0));
 
         assertThat(stage.hears(RIVAL, "1")).isEmpty();
@@ -150,12 +150,12 @@ class ConflictResolverTest {
 
     @Test
     void aDatumThatIsNotHeldHasNoRivals() {
-        Catalog catalog = answeringBy(Conflict.YIELD);
-        Stage stage = holding(catalog);
+        ClusterSpec clusterSpec = answeringBy(Conflict.YIELD);
+        ReconcilerFixture stage = holding(clusterSpec);
         assertThat(stage.hears(RIVAL, "2")).isEmpty();
         assertThat(stage.hears(RIVAL, "nothing of ours")).isEmpty();
 
-        stage.installs(view(2, catalog, "b", "c"), catalog);
+        stage.installs(view(2, clusterSpec, "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).contains("down 1");
         assertThat(stage.hears(RIVAL, "1")).isEmpty();
         assertThat(stage.notices).isEmpty();
@@ -164,7 +164,7 @@ class ConflictResolverTest {
 
     @Test
     void repeatedConflictsAreCountedAndReportedOnceInAWhile() {
-        Stage stage = holding(answeringBy(Conflict.YIELD));
+        ReconcilerFixture stage = holding(answeringBy(Conflict.YIELD));
         stage.hears(RIVAL, "1");
         assertThat(stage.notices).hasSize(1);
 
@@ -195,7 +195,7 @@ class ConflictResolverTest {
 
         assertThat(actions).filteredOn(Action.Defend.class::isInstance).hasSize(30);
         assertThat(actions)
-                .filteredOn(Action.Tell.class::isInstance)
+                .filteredOn(Action.Publish.class::isInstance)
                 .hasSize(ConflictResolver.MAX_NOTICES);
         assertThat(resolver.rivals(at(0))).hasSize(30);
     }

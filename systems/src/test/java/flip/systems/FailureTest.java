@@ -1,7 +1,7 @@
 package flip.systems;
 
 import static flip.systems.Given.at;
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.excluding;
 import static flip.systems.Given.group;
 import static flip.systems.Given.id;
@@ -14,7 +14,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -23,13 +23,14 @@ import org.junit.jupiter.api.Test;
 /** Failing {@code alive} scripts on server a. */
 class FailureTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
-    private static final Catalog CATALOG = catalog(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec CATALOG =
+            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
 
-    private static Stage acquiring(Catalog catalog) {
-        Stage stage = Stage.of("a");
+    private static ReconcilerFixture acquiring(ClusterSpec clusterSpec) {
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         stage.reconcile();
         return stage;
     }
@@ -38,7 +39,7 @@ class FailureTest {
      * Has {@code alive} fail and {@code down} succeed, and expects the next {@code alive} after the
      * wait.
      */
-    private static void failsAndIsTriedAgain(Stage stage, Duration wait) {
+    private static void failsAndIsTriedAgain(ReconcilerFixture stage, Duration wait) {
         assertThat(stage.failsToAcquire("1")).containsExactly("down 1");
         assertThat(stage.notices).hasSize(1).allMatch(Notice::isWarning);
         assertThat(stage.releases("1")).isEmpty();
@@ -51,7 +52,7 @@ class FailureTest {
 
     @Test
     void aFailedAliveIsReleasedAndTriedAgainWithGrowingPauses() {
-        Stage stage = acquiring(CATALOG);
+        ReconcilerFixture stage = acquiring(CATALOG);
 
         failsAndIsTriedAgain(stage, Duration.ofSeconds(1));
         failsAndIsTriedAgain(stage, Duration.ofSeconds(2));
@@ -63,7 +64,7 @@ class FailureTest {
     /** Its retries would leave the datum on nobody. */
     @Test
     void aServerThatWorksGetsItsDatumBackAfterOneFailureElsewhere() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
         stage.installs(view(1, CATALOG, "b", "c"), CATALOG);
@@ -79,7 +80,7 @@ class FailureTest {
     /** Its {@code down} may be missing as well. Then the datum would count as held for ever. */
     @Test
     void anAliveThatNeverStartedIsNotReleased() {
-        Stage stage = acquiring(CATALOG);
+        ReconcilerFixture stage = acquiring(CATALOG);
 
         assertThat(stage.cannotStart("1")).isEmpty();
         assertThat(stage.state("1")).isEqualTo(HoldingState.FAILED);
@@ -90,7 +91,7 @@ class FailureTest {
 
     @Test
     void anAliveWithoutALeaseIsNoFailureAndStartsWithTheNextLease() {
-        Stage stage = acquiring(CATALOG);
+        ReconcilerFixture stage = acquiring(CATALOG);
         for (int again = 1; again <= 5; again++) {
             assertThat(stage.findsNoLease("1")).containsExactly("down 1");
             assertThat(stage.notices).hasSize(1).noneMatch(Notice::isWarning);
@@ -107,7 +108,7 @@ class FailureTest {
 
     @Test
     void anAliveStartsAtOnceIfTheNextLeaseHasBegun() {
-        Stage stage = acquiring(CATALOG);
+        ReconcilerFixture stage = acquiring(CATALOG);
         stage.leasedUntil(at(3_600_001));
         assertThat(stage.findsNoLease("1")).containsExactly("down 1");
 
@@ -116,7 +117,7 @@ class FailureTest {
 
     @Test
     void aDelayAfterAFailureIsNotCutShortByALease() {
-        Stage stage = acquiring(CATALOG);
+        ReconcilerFixture stage = acquiring(CATALOG);
         assertThat(stage.failsToAcquire("1")).containsExactly("down 1");
         stage.releases("1");
         stage.leasedUntil(at(3_600_001));
@@ -126,14 +127,14 @@ class FailureTest {
 
     @Test
     void aGroupWithoutALeaseForAPartIsNotHeldByHalf() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         SERVERS,
                         spec(
                                 SystemSpec.Kind.SHARD,
                                 List.of("a"),
                                 List.of(group("both", "1", "2"))));
-        Stage stage = acquiring(catalog);
+        ReconcilerFixture stage = acquiring(clusterSpec);
         assertThat(stage.acquires("1")).containsExactly("alive 2");
 
         assertThat(stage.findsNoLease("2")).containsExactlyInAnyOrder("down 1", "down 2");
@@ -147,14 +148,14 @@ class FailureTest {
     private static final Exclusion OF_B = new Exclusion(id("b"), "ip", "1");
 
     /** Group 1 has failed on a, and the view gives it to b. */
-    private static Stage excluded(Catalog catalog) {
-        Stage stage = acquiring(catalog);
+    private static ReconcilerFixture excluded(ClusterSpec clusterSpec) {
+        ReconcilerFixture stage = acquiring(clusterSpec);
         failsAndIsTriedAgain(stage, Duration.ofSeconds(1));
         failsAndIsTriedAgain(stage, Duration.ofSeconds(2));
         failsAndIsTriedAgain(stage, Duration.ofSeconds(4));
         assertThat(stage.failsToAcquire("1")).containsExactly("down 1", "exclude [1]");
         assertThat(stage.releases("1")).isEmpty();
-        stage.installs(excluding(view(2, catalog, "a", "b", "c"), OF_A), catalog);
+        stage.installs(excluding(view(2, clusterSpec, "a", "b", "c"), OF_A), clusterSpec);
         assertThat(stage.reconcile()).containsExactly("settle 2");
         assertThat(stage.state("1")).isEqualTo(HoldingState.FAILED);
         return stage;
@@ -163,7 +164,7 @@ class FailureTest {
     /** Nothing is taken from b to find out whether a can have it now. */
     @Test
     void afterAllRetriesAnotherServerHasTheGroupForAsLongAsItIsThere() {
-        Stage stage = excluded(CATALOG);
+        ReconcilerFixture stage = excluded(CATALOG);
 
         stage.passes(Duration.ofMinutes(30));
         assertThat(stage.reconcile()).isEmpty();
@@ -177,7 +178,7 @@ class FailureTest {
 
     @Test
     void aGroupThatFailedOnAllServersIsTriedAgainOnEach() {
-        Stage stage = excluded(CATALOG);
+        ReconcilerFixture stage = excluded(CATALOG);
 
         stage.installs(excluding(view(3, CATALOG, "a", "b", "c"), OF_A, OF_B), CATALOG);
         assertThat(stage.reconcile()).as("too early").doesNotContain("exclude []");
@@ -188,9 +189,9 @@ class FailureTest {
 
     @Test
     void aReplicatedGroupIsTriedAgainAfterTheFailureTimeout() {
-        Stage stage =
+        ReconcilerFixture stage =
                 excluded(
-                        catalog(
+                        clusterSpec(
                                 SERVERS,
                                 spec(
                                         SystemSpec.Kind.REPLICATE,
@@ -204,13 +205,14 @@ class FailureTest {
 
     @Test
     void aGroupThatIsConfiguredInAnotherWayIsTriedAgain() {
-        Stage stage = excluded(CATALOG);
-        Catalog same = catalog(1, SERVERS, spec(List.of("a", "b"), "1", "2", "3"));
+        ReconcilerFixture stage = excluded(CATALOG);
+        ClusterSpec same = clusterSpec(1, SERVERS, spec(List.of("a", "b"), "1", "2", "3"));
         stage.installs(excluding(view(3, same, "a", "b", "c"), OF_A), same);
         assertThat(stage.reconcile()).as("only 3 is new").doesNotContain("exclude []");
 
-        Catalog mended =
-                catalog(2, SERVERS, Given.driven(spec(List.of("a", "b"), "1", "2", "3"), "new"));
+        ClusterSpec mended =
+                clusterSpec(
+                        2, SERVERS, Given.driven(spec(List.of("a", "b"), "1", "2", "3"), "new"));
         stage.installs(excluding(view(4, mended, "a", "b", "c"), OF_A), mended);
 
         assertThat(stage.reconcile()).contains("exclude []");
@@ -218,7 +220,7 @@ class FailureTest {
 
     @Test
     void aGroupThatComesBackGetsAllItsRetriesAgain() {
-        Stage stage = excluded(CATALOG);
+        ReconcilerFixture stage = excluded(CATALOG);
         stage.passes(Duration.ofSeconds(60));
         stage.reconcile();
         stage.says("c", 3);
@@ -232,7 +234,7 @@ class FailureTest {
 
     @Test
     void retriesGoOnWhileNoOtherServerCanHaveTheGroup() {
-        Stage stage = acquiring(CATALOG);
+        ReconcilerFixture stage = acquiring(CATALOG);
         failsAndIsTriedAgain(stage, Duration.ofSeconds(1));
         failsAndIsTriedAgain(stage, Duration.ofSeconds(2));
         failsAndIsTriedAgain(stage, Duration.ofSeconds(4));
@@ -247,17 +249,17 @@ class FailureTest {
 
     @Test
     void aGroupIsAcquiredInOrderAndCompletelyOrNotAtAll() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         SERVERS,
                         spec(
                                 SystemSpec.Kind.SHARD,
                                 List.of("a"),
                                 List.of(group("all", "1", "2", "3"))));
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
 
         assertThat(stage.reconcile()).containsExactly("alive 1", "settle 1");
         assertThat(stage.acquires("1")).containsExactly("alive 2");
@@ -273,11 +275,12 @@ class FailureTest {
 
     @Test
     void noMoreAlivesRunAtATimeThanConfigured() {
-        Catalog catalog = catalog(SERVERS, Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
-        Stage stage = Stage.of("a");
+        ClusterSpec clusterSpec =
+                clusterSpec(SERVERS, Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
 
         assertThat(stage.reconcile()).containsExactly("alive 1", "alive 2", "settle 1");
         assertThat(stage.acquires("2")).containsExactly("alive 3");
@@ -285,17 +288,18 @@ class FailureTest {
 
     @Test
     void aHangingAliveKeepsNoOtherDatumUp() {
-        Catalog catalog =
-                catalog(SERVERS, Given.parallel(spec(List.of("a", "b"), "1", "2", "3", "4"), 1));
-        Stage stage = Stage.of("a");
+        ClusterSpec clusterSpec =
+                clusterSpec(
+                        SERVERS, Given.parallel(spec(List.of("a", "b"), "1", "2", "3", "4"), 1));
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         stage.reconcile();
         assertThat(stage.acquires("1")).containsExactly("alive 3");
 
-        Catalog moved =
-                catalog(1, SERVERS, Given.parallel(spec(List.of("b", "a"), "0", "1", "3"), 1));
+        ClusterSpec moved =
+                clusterSpec(1, SERVERS, Given.parallel(spec(List.of("b", "a"), "0", "1", "3"), 1));
         stage.installs(view(2, moved, "a", "b", "c"), moved);
 
         // The new plan gives 0 and 3 to a: 3 still hangs, and 1 moves away.
@@ -305,12 +309,12 @@ class FailureTest {
 
     @Test
     void aPendingGroupThatANewConfigurationLacksIsForgotten() {
-        Stage stage = acquiring(CATALOG);
+        ReconcilerFixture stage = acquiring(CATALOG);
         failsAndIsTriedAgain(stage, Duration.ofSeconds(1));
         failsAndIsTriedAgain(stage, Duration.ofSeconds(2));
         failsAndIsTriedAgain(stage, Duration.ofSeconds(4));
         stage.failsToAcquire("1");
-        Catalog without = catalog(1, SERVERS, spec(List.of("a", "b"), "2"));
+        ClusterSpec without = clusterSpec(1, SERVERS, spec(List.of("a", "b"), "2"));
 
         stage.installs(view(2, without, "a", "b", "c"), without);
 
@@ -320,7 +324,7 @@ class FailureTest {
     /** Seed 2302520: each request undid the one before it, every 4 ms. */
     @Test
     void aLateExclusionIsNotAskedForAgainOnceTheGroupWasGivenBack() {
-        Stage stage = excluded(CATALOG);
+        ReconcilerFixture stage = excluded(CATALOG);
         stage.passes(Duration.ofSeconds(60));
         stage.installs(view(3, CATALOG, "a", "b", "c"), CATALOG);
         assertThat(stage.reconcile()).contains("exclude []");

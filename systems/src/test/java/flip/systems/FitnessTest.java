@@ -6,14 +6,14 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Where one datum is while three servers fail and recover. Its home is a. */
 class FitnessTest {
-    private static final CatalogReader NONE =
+    private static final ClusterSpecReader NONE =
             text -> {
                 throw new IllegalArgumentException(text);
             };
@@ -41,8 +41,8 @@ class FitnessTest {
                             Fitness.UNFIT));
     private static final Program FENCE = new Program(ImmutableList.of("power_off"));
 
-    private Catalog catalog = Given.documented();
-    private Neighborhood all = new Neighborhood(catalog, NONE);
+    private ClusterSpec clusterSpec = Given.documented();
+    private NodeCluster all = new NodeCluster(clusterSpec, NONE);
 
     static List<Supervision> withAndWithoutChecks() {
         return List.of(
@@ -55,12 +55,12 @@ class FitnessTest {
 
     private void start(Supervision supervision, DataGroup... groups) {
         List<String> ids = List.of("a", "b", "c");
-        catalog =
-                Given.catalog(
+        clusterSpec =
+                Given.clusterSpec(
                         ids.stream().map(Given::server).toList(),
                         Given.stopping(Given.spec(SystemSpec.Kind.SHARD, ids, List.of(groups)))
                                 .with(supervision));
-        all = new Neighborhood(catalog, NONE);
+        all = new NodeCluster(clusterSpec, NONE);
         all.allStart();
         all.passes(A_WHILE.multipliedBy(2));
     }
@@ -72,13 +72,13 @@ class FitnessTest {
     }
 
     private void tell(String server, Event event) {
-        all.house(server).step(event);
+        all.testNode(server).step(event);
         all.passes(A_WHILE);
     }
 
     private void crash(String server) {
-        all.house(server).dies();
-        all.house(server).held.clear();
+        all.testNode(server).dies();
+        all.testNode(server).held.clear();
         all.passes(A_WHILE);
     }
 
@@ -93,12 +93,12 @@ class FitnessTest {
 
         become(Fitness.UNFIT, "b", "a", "c");
         crash("a");
-        all.house("a").starts(catalog, NONE, Rules.ALL);
+        all.testNode("a").starts(clusterSpec, NONE, Rules.ALL);
         become(Fitness.UNFIT, "a");
 
         assertOn("c");
-        assertThat(all.house("c").runs).filteredOn(run -> run.verb() == Verb.ALIVE).hasSize(1);
-        assertThat(all.house("b").notices)
+        assertThat(all.testNode("c").runs).filteredOn(run -> run.verb() == Verb.ALIVE).hasSize(1);
+        assertThat(all.testNode("b").notices)
                 .extracting(Notice::sentence)
                 .contains(
                         "c is unfit for ip: the reason; it keeps its data while no other server is known to be fit")
@@ -109,14 +109,14 @@ class FitnessTest {
     @MethodSource("withAndWithoutChecks")
     void aFaultThatAllServersShareMovesNothing(Supervision supervision) {
         start(supervision);
-        all.house("a").runs.clear();
+        all.testNode("a").runs.clear();
 
         become(Fitness.FALLING, "a", "b", "c");
         become(Fitness.UNFIT, "a", "b", "c");
         become(Fitness.RISING, "c", "b", "a");
         become(Fitness.FIT, "c", "b", "a");
 
-        assertThat(all.house("a").runs).isEmpty();
+        assertThat(all.testNode("a").runs).isEmpty();
     }
 
     @ParameterizedTest
@@ -187,11 +187,11 @@ class FitnessTest {
 
         crash("a");
         assertThat(all.table()).isEmpty();
-        assertThat(all.house("c").node().dueFences()).isEmpty();
-        tell("b", new Event.Fenced(all.house("b").node().dueFences().get(0)));
+        assertThat(all.testNode("c").node().dueFences()).isEmpty();
+        tell("b", new Event.Fenced(all.testNode("b").node().dueFences().get(0)));
 
         assertThat(all.table()).containsExactly("x b", "y c");
-        assertThat(all.house("b").node().dueFences()).isEmpty();
+        assertThat(all.testNode("b").node().dueFences()).isEmpty();
     }
 
     @Test
@@ -211,7 +211,7 @@ class FitnessTest {
         tell("a", new Event.Leave());
 
         assertOn("b");
-        assertThat(all.house("b").node().dueFences()).isEmpty();
+        assertThat(all.testNode("b").node().dueFences()).isEmpty();
     }
 
     @Test
@@ -228,17 +228,18 @@ class FitnessTest {
     void anAddressStaysWhileAJobOfTheSameServerEnds() {
         List<String> ids = List.of("a", "b");
         all =
-                new Neighborhood(
-                        Given.catalog(
+                new NodeCluster(
+                        Given.clusterSpec(
                                 ids.stream().map(Given::server).toList(),
                                 Given.spec(ids, "x"),
                                 Given.named(
-                                        Given.driven(Given.spec(ids, "job"), Tool.JOBS), "jobs")),
+                                        Given.driven(Given.spec(ids, "job"), ResourceAgent.JOBS),
+                                        "jobs")),
                         NONE);
         all.allStart();
         all.passes(A_WHILE);
 
-        all.house("a").step(new Event.Leave());
+        all.testNode("a").step(new Event.Leave());
         all.until(() -> !all.table().contains("job a"));
 
         assertOn("a");
@@ -251,7 +252,7 @@ class FitnessTest {
 
         tell("a", new Event.Checked("ip", Fitness.UNFIT, "this host has no carrier"));
 
-        assertThat(all.house("b").notices)
+        assertThat(all.testNode("b").notices)
                 .extracting(Notice::sentence)
                 .anyMatch(it -> it.startsWith("a is unfit for ip: a has no carrier"));
     }
@@ -261,7 +262,7 @@ class FitnessTest {
     void aServerThatBeginsToRecoverTakesNothingBack(Supervision supervision) {
         start(supervision);
         become(Fitness.AVOIDED, "b", "c");
-        all.house("a").step(new Event.Checked("ip", Fitness.UNFIT, "the reason"));
+        all.testNode("a").step(new Event.Checked("ip", Fitness.UNFIT, "the reason"));
         all.until(() -> all.table().equals(List.of("x b")));
 
         become(Fitness.RISING, "a");

@@ -1,13 +1,13 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.server;
 import static flip.systems.Given.spec;
 import static flip.systems.Given.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.Server;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,11 +15,12 @@ import org.junit.jupiter.api.Test;
 /** Data that flip did not acquire, such as an address that an administrator set. */
 class ForeignDataTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
-    private static final Catalog CATALOG = catalog(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec CATALOG =
+            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
 
     @Test
     void aNewServerReleasesOnlyWhatOthersGet() {
-        Stage stage = Stage.onForeignHost("a", CATALOG);
+        ReconcilerFixture stage = ReconcilerFixture.onForeignHost("a", CATALOG);
         assertThat(stage.reconcile()).containsExactly("release");
         stage.startsIncarnation(1);
 
@@ -33,7 +34,7 @@ class ForeignDataTest {
 
     @Test
     void aServerThatWasHereBeforeReleasesOnlyWhatItHolds() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
 
         stage.installs(view(2, CATALOG, "a", "b", "c"), CATALOG);
 
@@ -43,7 +44,7 @@ class ForeignDataTest {
     /** Another agent on this host may have acquired it meanwhile. */
     @Test
     void aDatumThatGetsAnOwnerAgainIsLeftAlone() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.installs(view(1, CATALOG), CATALOG);
         stage.reconcile();
 
@@ -54,7 +55,7 @@ class ForeignDataTest {
 
     @Test
     void nobodyWaitsForAForeignDatumThatCannotBeReleased() {
-        Stage stage = Stage.onForeignHost("a", CATALOG);
+        ReconcilerFixture stage = ReconcilerFixture.onForeignHost("a", CATALOG);
         stage.reconcile();
         stage.startsIncarnation(1);
         stage.installs(view(2, CATALOG, "a", "b", "c"), CATALOG);
@@ -67,10 +68,10 @@ class ForeignDataTest {
 
     @Test
     void aDatumThatIsNewInTheConfigurationIsReleasedWhereOthersGetIt() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
         stage.reconcile();
-        Catalog more = catalog(1, SERVERS, spec(List.of("a", "b"), "1", "2", "3", "4"));
+        ClusterSpec more = clusterSpec(1, SERVERS, spec(List.of("a", "b"), "1", "2", "3", "4"));
 
         stage.installs(view(2, more, "a", "b", "c"), more);
 
@@ -79,7 +80,7 @@ class ForeignDataTest {
 
     @Test
     void aDatumOfAnotherServerThatIsFoundHereIsReleased() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.installs(view(2, CATALOG, "a", "b", "c"), CATALOG);
         stage.reconcile();
 

@@ -15,13 +15,13 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
-import flip.systems.placement.Draft;
+import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -89,7 +89,7 @@ public final class Given {
                 kind,
                 ImmutableList.copyOf(groups),
                 servers.stream().map(Given::id).collect(ImmutableList.toImmutableList()),
-                new Tool.Scripts("ip_up", "ip_down"),
+                new ResourceAgent.Scripts("ip_up", "ip_down"),
                 SystemSpec.NoQuorumPolicy.FREEZE,
                 SystemSpec.Conflict.YIELD,
                 Duration.ofSeconds(10),
@@ -111,7 +111,7 @@ public final class Given {
                 spec.name(),
                 spec.policy(),
                 spec.parallel(),
-                new Tool.Driver(driver),
+                new ResourceAgent.Driver(driver),
                 spec.conflict());
     }
 
@@ -125,11 +125,12 @@ public final class Given {
 
     private static SystemSpec with(
             SystemSpec spec, String name, SystemSpec.NoQuorumPolicy policy, int parallel) {
-        return with(spec, name, policy, parallel, spec.tool(), spec.conflict());
+        return with(spec, name, policy, parallel, spec.resourceAgent(), spec.conflict());
     }
 
     static SystemSpec answering(SystemSpec spec, SystemSpec.Conflict conflict) {
-        return with(spec, spec.name(), spec.policy(), spec.parallel(), spec.tool(), conflict);
+        return with(
+                spec, spec.name(), spec.policy(), spec.parallel(), spec.resourceAgent(), conflict);
     }
 
     private static SystemSpec with(
@@ -137,14 +138,14 @@ public final class Given {
             String name,
             SystemSpec.NoQuorumPolicy policy,
             int parallel,
-            Tool tool,
+            ResourceAgent resourceAgent,
             SystemSpec.Conflict conflict) {
         return new SystemSpec(
                 name,
                 spec.kind(),
                 spec.groups(),
                 spec.servers(),
-                tool,
+                resourceAgent,
                 policy,
                 conflict,
                 spec.timeout(),
@@ -156,11 +157,12 @@ public final class Given {
                 spec.supervision());
     }
 
-    public static Catalog catalog(Collection<Server> servers, SystemSpec... specs) {
-        return catalog(0, servers, specs);
+    public static ClusterSpec clusterSpec(Collection<Server> servers, SystemSpec... specs) {
+        return clusterSpec(0, servers, specs);
     }
 
-    public static Catalog catalog(long version, Collection<Server> servers, SystemSpec... specs) {
+    public static ClusterSpec clusterSpec(
+            long version, Collection<Server> servers, SystemSpec... specs) {
         ClusterConfig configuration =
                 new ClusterConfig(
                         version,
@@ -169,8 +171,8 @@ public final class Given {
                         Roster.of(servers),
                         TIMING,
                         "configuration " + version);
-        Catalog file =
-                new Catalog(
+        ClusterSpec file =
+                new ClusterSpec(
                         configuration,
                         Arrays.stream(specs)
                                 .collect(
@@ -179,7 +181,7 @@ public final class Given {
                                                 SystemSpec::name,
                                                 spec -> inOrder(spec, configuration.roster()))));
         // With homes, as every document in force has them.
-        return new Catalog(configuration, Draft.first(file).systems());
+        return new ClusterSpec(configuration, DocumentDraft.first(file).systems());
     }
 
     /** Sorts the servers of a system, as the reader of a configuration does. */
@@ -192,7 +194,7 @@ public final class Given {
                         .map(Server::id)
                         .filter(spec.servers()::contains)
                         .collect(ImmutableList.toImmutableList()),
-                spec.tool(),
+                spec.resourceAgent(),
                 spec.policy(),
                 spec.conflict(),
                 spec.timeout(),
@@ -204,25 +206,25 @@ public final class Given {
                 spec.supervision());
     }
 
-    /** System of all these catalogs. */
-    public static SystemSpec ip(Catalog catalog) {
-        return Objects.requireNonNull(catalog.systems().get("ip"));
+    /** System of all these cluster specs. */
+    public static SystemSpec ip(ClusterSpec clusterSpec) {
+        return Objects.requireNonNull(clusterSpec.systems().get("ip"));
     }
 
-    public static Catalog documented() {
-        return catalog(
+    public static ClusterSpec documented() {
+        return clusterSpec(
                 List.of(server("flip"), server("flip1", 1), server("flip2")),
                 spec(List.of("flip1", "flip"), "192.168.0.2", "192.168.0.1"));
     }
 
     /**
-     * Makes a view of the catalog's servers. Each one that is up has incarnation 1 and an identity
-     * of its own.
+     * Makes a view of the cluster spec's servers. Each one that is up has incarnation 1 and an
+     * identity of its own.
      */
-    public static View view(long epoch, Catalog catalog, String... up) {
+    public static View view(long epoch, ClusterSpec clusterSpec, String... up) {
         List<String> ups = Arrays.asList(up);
         TreeMap<ServerId, ServerState> serverStates = new TreeMap<>();
-        for (Server server : catalog.configuration().roster().servers()) {
+        for (Server server : clusterSpec.configuration().roster().servers()) {
             ServerState.State state =
                     ups.contains(server.id().value())
                             ? ServerState.State.UP
@@ -236,9 +238,9 @@ public final class Given {
                 17,
                 1,
                 epoch,
-                catalog.configuration().configVersion(),
+                clusterSpec.configuration().configVersion(),
                 Duration.ofMillis(1875),
-                catalog.configuration().quorum(),
+                clusterSpec.configuration().quorum(),
                 ImmutableSortedMap.copyOf(serverStates),
                 ImmutableSortedSet.of());
     }

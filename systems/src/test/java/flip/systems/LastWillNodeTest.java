@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.documented;
 import static flip.systems.Given.driven;
 import static flip.systems.Given.stopping;
@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Header;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.List;
@@ -30,18 +30,18 @@ class LastWillNodeTest {
     /** Enough time for a few round trips and writes, which take 1 to 5 ms here. */
     private static final Duration AT_ONCE = Duration.ofMillis(100);
 
-    private static final Catalog DRIVEN =
-            catalog(
+    private static final ClusterSpec DRIVEN =
+            clusterSpec(
                     documented().configuration().roster().servers(),
                     driven(stopping(Given.ip(documented())), DRIVER));
 
-    private final Neighborhood all =
-            new Neighborhood(
+    private final NodeCluster all =
+            new NodeCluster(
                     DRIVEN,
                     text -> {
                         throw new IllegalArgumentException("there is no other");
                     });
-    private final Neighborhood.House owner = all.house("flip1");
+    private final NodeCluster.TestNode owner = all.testNode("flip1");
 
     @BeforeEach
     void form() {
@@ -70,15 +70,15 @@ class LastWillNodeTest {
         owner.lastWills
                 .get(owner.lastWills.size() - 1)
                 .messages()
-                .forEach((to, said) -> all.house(to.value()).step(new Event.Received(said)));
+                .forEach((to, said) -> all.testNode(to.value()).step(new Event.Received(said)));
     }
 
     private long epoch() {
-        return all.house("flip").status().view().epoch();
+        return all.testNode("flip").status().view().epoch();
     }
 
-    private boolean isSuspectedBy(String house) {
-        return all.house(house).notices.stream()
+    private boolean isSuspectedBy(String testNode) {
+        return all.testNode(testNode).notices.stream()
                 .anyMatch(
                         notice ->
                                 notice instanceof Notice.Suspected suspected
@@ -102,7 +102,7 @@ class LastWillNodeTest {
         assertThat(onLastWill().incarnation()).isGreaterThan(owner.status().incarnation().number());
         assertThat(onLastWill().wants()).isEqualTo(Header.Wants.OUT);
         assertThat(onLastWill().leased()).isFalse();
-        assertThat(all.house("flip2").lastWills).as("it holds nothing").isEmpty();
+        assertThat(all.testNode("flip2").lastWills).as("it holds nothing").isEmpty();
     }
 
     /** R16. */

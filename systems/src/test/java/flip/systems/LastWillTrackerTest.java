@@ -11,7 +11,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /** Rules for handing over the last will, and for taking it back. */
 class LastWillTrackerTest {
-    private static final Tool SCRIPTS = new Tool.Scripts("ip_up", "ip_down");
-    private static final Tool DRIVER = new Tool.Driver("d");
-    private static final Tool OTHER = new Tool.Driver("e");
+    private static final ResourceAgent SCRIPTS = new ResourceAgent.Scripts("ip_up", "ip_down");
+    private static final ResourceAgent DRIVER = new ResourceAgent.Driver("d");
+    private static final ResourceAgent OTHER = new ResourceAgent.Driver("e");
     private static final Duration PERIOD = Duration.ofMillis(1500);
     private static final Moment NOW = at(1000);
 
@@ -30,11 +30,11 @@ class LastWillTrackerTest {
     /** Numbers below this one look like those of a replay. */
     private long oldBelow;
 
-    private LastWillTracker.Step due(Moment now, long epoch, Tool... held) {
+    private LastWillTracker.Step due(Moment now, long epoch, ResourceAgent... held) {
         return due(now, true, epoch, held);
     }
 
-    private LastWillTracker.Step due(Moment now, boolean whole, long epoch, Tool... held) {
+    private LastWillTracker.Step due(Moment now, boolean whole, long epoch, ResourceAgent... held) {
         return will.due(now, Set.of(held), whole, epoch, number -> number < oldBelow);
     }
 

@@ -9,7 +9,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Timing;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -28,23 +28,23 @@ class LongLeaseTest {
                     Duration.ZERO,
                     3);
 
-    private static Catalog catalog() {
+    private static ClusterSpec clusterSpec() {
         ClusterConfig file = documented().configuration();
         SystemSpec ip = driven(stopping(Given.ip(documented())), "d");
-        return new Catalog(
+        return new ClusterSpec(
                 new ClusterConfig(1, 38, file.quorum(), file.roster(), TIMING, "configuration 1"),
                 ImmutableSortedMap.of(ip.name(), ip));
     }
 
     @Test
     void noLastWillGetsTooOldForTheReplayWindow() {
-        Neighborhood all =
-                new Neighborhood(
-                        catalog(),
+        NodeCluster all =
+                new NodeCluster(
+                        clusterSpec(),
                         text -> {
                             throw new IllegalArgumentException("there is no other");
                         });
-        Neighborhood.House owner = all.house("flip1");
+        NodeCluster.TestNode owner = all.testNode("flip1");
         all.allStart();
         all.until(() -> all.table().equals(List.of("192.168.0.1 flip1", "192.168.0.2 flip")));
         owner.step(new Event.DriverReady("d"));

@@ -1,7 +1,7 @@
 package flip.systems;
 
 import static flip.systems.Given.at;
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.driven;
 import static flip.systems.Given.group;
 import static flip.systems.Given.server;
@@ -13,9 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.Notice;
 import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,24 +23,24 @@ import org.junit.jupiter.api.Test;
 class LostDatumTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
     private static final SystemSpec SCRIPTS = spec(List.of("a", "b"), "1", "2");
-    private static final Catalog CATALOG = catalog(SERVERS, driven(SCRIPTS, "ip_driver"));
+    private static final ClusterSpec CATALOG = clusterSpec(SERVERS, driven(SCRIPTS, "ip_driver"));
 
-    private static List<String> loses(Stage stage, String datum) {
+    private static List<String> loses(ReconcilerFixture stage, String datum) {
         stage.reconciler.reported(stage.now(), new Event.Lost("ip", datum, "somebody took it"));
         return stage.reconcile();
     }
 
     @Test
     void aRunNamesTheDriver() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
 
-        assertThat(stage.lastRun.tool()).isEqualTo(new Tool.Driver("ip_driver"));
+        assertThat(stage.lastRun.resourceAgent()).isEqualTo(new ResourceAgent.Driver("ip_driver"));
         assertThat(stage.lastRun.script()).isEqualTo("ip_driver");
     }
 
     @Test
     void aLostDatumIsReportedReleasedAndAcquiredAgain() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
 
         assertThat(loses(stage, "1")).containsExactly("down 1");
         assertThat(stage.notices).hasSize(1).allMatch(Notice::isWarning);
@@ -54,7 +54,7 @@ class LostDatumTest {
 
     @Test
     void withoutALeaseALostDatumIsNotAcquiredAgain() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
         stage.leasedUntil(at(0));
 
         assertThat(loses(stage, "1")).containsExactly("down 1");
@@ -64,7 +64,7 @@ class LostDatumTest {
 
     @Test
     void aDatumThatIsNotHeldCannotBeLost() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
         assertThat(loses(stage, "2")).isEmpty();
         assertThat(loses(stage, "3")).isEmpty();
 
@@ -76,8 +76,8 @@ class LostDatumTest {
 
     @Test
     void onlyTheLostDatumOfAGroupIsAcquiredAgain() {
-        Catalog grouped =
-                catalog(
+        ClusterSpec grouped =
+                clusterSpec(
                         SERVERS,
                         driven(
                                 spec(
@@ -85,7 +85,7 @@ class LostDatumTest {
                                         List.of("a"),
                                         List.of(group("g", "1", "2"))),
                                 "ip_driver"));
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
         stage.installs(view(1, grouped, "a", "b", "c"), grouped);
@@ -100,8 +100,8 @@ class LostDatumTest {
 
     @Test
     void aDriverReleasesItsDatumBeforeScriptsAcquireIt() {
-        Stage stage = holding(CATALOG);
-        Catalog next = catalog(1, SERVERS, SCRIPTS);
+        ReconcilerFixture stage = holding(CATALOG);
+        ClusterSpec next = clusterSpec(1, SERVERS, SCRIPTS);
         stage.says("b", 2);
         stage.says("c", 2);
         stage.installs(view(2, next, "a", "b", "c"), next);
@@ -114,14 +114,14 @@ class LostDatumTest {
 
     @Test
     void onlyTheSameToolReleasesADatum() {
-        Tool.Scripts scripts = new Tool.Scripts("up", "down");
-        Tool.Driver driver = new Tool.Driver("down");
+        ResourceAgent.Scripts scripts = new ResourceAgent.Scripts("up", "down");
+        ResourceAgent.Driver driver = new ResourceAgent.Driver("down");
 
-        assertThat(scripts.releasesLike(new Tool.Scripts("other", "down"))).isTrue();
-        assertThat(scripts.releasesLike(new Tool.Scripts("up", "other"))).isFalse();
+        assertThat(scripts.releasesLike(new ResourceAgent.Scripts("other", "down"))).isTrue();
+        assertThat(scripts.releasesLike(new ResourceAgent.Scripts("up", "other"))).isFalse();
         assertThat(scripts.releasesLike(driver)).isFalse();
         assertThat(driver.releasesLike(scripts)).isFalse();
-        assertThat(driver.releasesLike(new Tool.Driver("down"))).isTrue();
-        assertThat(driver.releasesLike(new Tool.Driver("other"))).isFalse();
+        assertThat(driver.releasesLike(new ResourceAgent.Driver("down"))).isTrue();
+        assertThat(driver.releasesLike(new ResourceAgent.Driver("other"))).isFalse();
     }
 }

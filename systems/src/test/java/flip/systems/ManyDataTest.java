@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.server;
 import static flip.systems.Given.spec;
 import static flip.systems.Given.view;
@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import flip.membership.protocol.Server;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -33,19 +33,20 @@ class ManyDataTest {
     private static final int MAX_COUNT = 2 * MANY / FEW;
 
     /** Makes the owner of so many data, and another server that has settled for that epoch. */
-    private static Stage stage(int data, long settled) {
-        Stage stage = Stage.of("a");
+    private static ReconcilerFixture stage(int data, long settled) {
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", settled);
         stage.says("c", 1);
         String[] ids = IntStream.range(0, data).mapToObj(Integer::toString).toArray(String[]::new);
-        Catalog catalog = catalog(SERVERS, spec(List.of("a"), ids));
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        ClusterSpec clusterSpec = clusterSpec(SERVERS, spec(List.of("a"), ids));
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         return stage;
     }
 
     /** Number of comparisons until nothing is left to do. */
-    private static long comparisons(int data, BiFunction<Stage, String, List<String>> aliveEnds) {
-        Stage stage = stage(data, 1);
+    private static long comparisons(
+            int data, BiFunction<ReconcilerFixture, String, List<String>> aliveEnds) {
+        ReconcilerFixture stage = stage(data, 1);
         Queue<String> todo = new ArrayDeque<>(stage.reconcile());
         int ended = 0;
         while (!todo.isEmpty()) {
@@ -65,7 +66,7 @@ class ManyDataTest {
      * Number of comparisons for an event that brings no news, while all data wait for a release.
      */
     private static long comparisonsInVain(int data) {
-        Stage stage = stage(data, 0);
+        ReconcilerFixture stage = stage(data, 0);
         assertThat(stage.reconcile()).containsExactly("settle 1");
         long before = stage.comparisons;
         assertThat(stage.reconcile()).isEmpty();
@@ -80,17 +81,18 @@ class ManyDataTest {
 
     @Test
     void theCostOfAnAliveDoesNotDependOnTheNumberOfData() {
-        long few = comparisons(FEW, Stage::acquires);
+        long few = comparisons(FEW, ReconcilerFixture::acquires);
 
         assertThat(few).isGreaterThan(FEW);
-        assertThat(comparisons(MANY, Stage::acquires)).isLessThan(few * MAX_COUNT);
+        assertThat(comparisons(MANY, ReconcilerFixture::acquires)).isLessThan(few * MAX_COUNT);
     }
 
     @Test
     void theCostOfAFailureDoesNotDependOnTheNumberOfData() {
-        long few = comparisons(FEW, Stage::failsToAcquire);
+        long few = comparisons(FEW, ReconcilerFixture::failsToAcquire);
 
         assertThat(few).isGreaterThan(FEW);
-        assertThat(comparisons(MANY, Stage::failsToAcquire)).isLessThan(few * MAX_COUNT);
+        assertThat(comparisons(MANY, ReconcilerFixture::failsToAcquire))
+                .isLessThan(few * MAX_COUNT);
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.Rules;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Timing;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,13 +19,13 @@ class MaturityTest {
     private static final List<String> FLIP_HAS_BOTH =
             List.of("192.168.0.1 flip", "192.168.0.2 flip");
 
-    private final Catalog catalog = maturing(documented());
-    private final Neighborhood all = new Neighborhood(catalog, MaturityTest::refuse);
+    private final ClusterSpec clusterSpec = maturing(documented());
+    private final NodeCluster all = new NodeCluster(clusterSpec, MaturityTest::refuse);
 
-    private static Catalog maturing(Catalog catalog) {
-        ClusterConfig configuration = catalog.configuration();
+    private static ClusterSpec maturing(ClusterSpec clusterSpec) {
+        ClusterConfig configuration = clusterSpec.configuration();
         Timing timing = configuration.timing();
-        return new Catalog(
+        return new ClusterSpec(
                 new ClusterConfig(
                         configuration.version(),
                         configuration.digest(),
@@ -38,10 +38,10 @@ class MaturityTest {
                                 MATURE,
                                 timing.pingPerInterval()),
                         configuration.text()),
-                catalog.systems());
+                clusterSpec.systems());
     }
 
-    private static Catalog refuse(String text) {
+    private static ClusterSpec refuse(String text) {
         throw new IllegalArgumentException(text);
     }
 
@@ -55,10 +55,10 @@ class MaturityTest {
     /** A person gave the last server an address that belongs to another one. */
     @Test
     void anAddressThatWasThereBeforeIsNeverOnTwoServers() {
-        Neighborhood fresh = new Neighborhood(catalog, MaturityTest::refuse);
-        fresh.house("flip").held.add("192.168.0.1");
+        NodeCluster fresh = new NodeCluster(clusterSpec, MaturityTest::refuse);
+        fresh.testNode("flip").held.add("192.168.0.1");
         for (String server : List.of("flip1", "flip2", "flip")) {
-            fresh.house(server).starts(catalog, MaturityTest::refuse, Rules.ALL);
+            fresh.testNode(server).starts(clusterSpec, MaturityTest::refuse, Rules.ALL);
             fresh.passes(MATURE.dividedBy(2));
         }
 
@@ -70,8 +70,8 @@ class MaturityTest {
     @Test
     void afterAPowerCutEachServerServesAtOnce() {
         for (String server : List.of("flip", "flip1", "flip2")) {
-            all.house(server).dies();
-            all.house(server).held.clear();
+            all.testNode(server).dies();
+            all.testNode(server).held.clear();
         }
 
         all.allStart();
@@ -82,8 +82,8 @@ class MaturityTest {
     @Test
     void aSlowServerDoesNotHoldUpTheOthers() {
         for (String server : List.of("flip", "flip1", "flip2")) {
-            all.house(server).dies();
-            all.house(server).held.clear();
+            all.testNode(server).dies();
+            all.testNode(server).held.clear();
         }
 
         start("flip");
@@ -95,8 +95,8 @@ class MaturityTest {
 
     @Test
     void aServerWaitsWhileAnotherOneHasItsData() {
-        all.house("flip1").dies();
-        all.house("flip1").held.clear();
+        all.testNode("flip1").dies();
+        all.testNode("flip1").held.clear();
         all.until(() -> all.table().equals(FLIP_HAS_BOTH));
 
         start("flip1");
@@ -105,6 +105,6 @@ class MaturityTest {
     }
 
     private void start(String server) {
-        all.house(server).starts(catalog, MaturityTest::refuse, Rules.ALL);
+        all.testNode(server).starts(clusterSpec, MaturityTest::refuse, Rules.ALL);
     }
 }

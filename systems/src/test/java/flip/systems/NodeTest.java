@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.documented;
 import static flip.systems.Given.spec;
 import static flip.systems.Given.stopping;
@@ -17,8 +17,8 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,23 +31,23 @@ class NodeTest {
     private static final List<String> FLIP_HAS_BOTH =
             List.of("192.168.0.1 flip", "192.168.0.2 flip");
 
-    private static final Catalog STOPPING =
-            catalog(
+    private static final ClusterSpec STOPPING =
+            clusterSpec(
                     documented().configuration().roster().servers(),
                     stopping(Given.ip(documented())));
 
-    private static Catalog read(String text) {
+    private static ClusterSpec read(String text) {
         if (!text.equals("configuration 1")) {
             throw new IllegalArgumentException("line 1 is no configuration");
         }
-        return catalog(
+        return clusterSpec(
                 1,
                 documented().configuration().roster().servers(),
                 spec(List.of("flip1", "flip"), "192.168.0.2", "192.168.0.1", "192.168.0.3"));
     }
 
-    private static Neighborhood formed(Catalog catalog) {
-        Neighborhood all = new Neighborhood(catalog, NodeTest::read);
+    private static NodeCluster formed(ClusterSpec clusterSpec) {
+        NodeCluster all = new NodeCluster(clusterSpec, NodeTest::read);
         all.allStart();
         all.until(() -> all.table().equals(ALL_UP));
         all.passes(Duration.ofSeconds(5));
@@ -56,11 +56,11 @@ class NodeTest {
 
     @Test
     void theDocumentedClusterFormsAndHoldsWhatItShould() {
-        Neighborhood all = formed(documented());
+        NodeCluster all = formed(documented());
 
         assertThat(all.table()).isEqualTo(ALL_UP);
         assertThat(all.mostHolders.values()).containsOnly(1);
-        NodeStatus status = all.house("flip1").status();
+        NodeStatus status = all.testNode("flip1").status();
         assertThat(status.phase()).isEqualTo(NodeStatus.Phase.RUNNING);
         assertThat(status.leased()).isTrue();
         assertThat(status.leaseLeft()).isPositive();
@@ -79,8 +79,8 @@ class NodeTest {
 
     @Test
     void beforeAClusterFormsTheStatusShowsTheFile() {
-        Neighborhood all = new Neighborhood(documented(), NodeTest::read);
-        Neighborhood.House flip = all.house("flip");
+        NodeCluster all = new NodeCluster(documented(), NodeTest::read);
+        NodeCluster.TestNode flip = all.testNode("flip");
 
         flip.starts(documented(), NodeTest::read, Rules.ALL);
         all.passes(Duration.ofSeconds(30));
@@ -100,9 +100,9 @@ class NodeTest {
 
     @Test
     void newViewsDoNotHideHowLongAServerIsBehind() {
-        Neighborhood all = formed(documented());
-        Neighborhood.House flip = all.house("flip");
-        all.house("flip2").gets = it -> it instanceof Message.Ping || it instanceof Message.Ack;
+        NodeCluster all = formed(documented());
+        NodeCluster.TestNode flip = all.testNode("flip");
+        all.testNode("flip2").gets = it -> it instanceof Message.Ping || it instanceof Message.Ack;
 
         for (Fitness fitness : List.of(Fitness.UNFIT, Fitness.FIT, Fitness.UNFIT)) {
             long epoch = flip.node().view().epoch();
@@ -123,13 +123,14 @@ class NodeTest {
     /** Without a lease, a server does not acquire its data again with their new config. */
     @Test
     void aServerWithoutALeaseIsBehindAlthoughItHasSettled() {
-        Neighborhood all = formed(documented());
-        Neighborhood.House flip = all.house("flip");
+        NodeCluster all = formed(documented());
+        NodeCluster.TestNode flip = all.testNode("flip");
         all.passes(Duration.ofSeconds(3));
         long epoch = flip.node().view().epoch();
         assertThat(flip.status().behind(epoch)).isEmpty();
 
-        all.house("flip1").gets = it -> !(it instanceof Message.Ack || it instanceof Message.Relay);
+        all.testNode("flip1").gets =
+                it -> !(it instanceof Message.Ack || it instanceof Message.Relay);
         all.passes(Duration.ofSeconds(3));
 
         assertThat(flip.status().behind(epoch)).containsExactly(Given.id("flip1"));
@@ -138,9 +139,9 @@ class NodeTest {
     /** R20. A check that flaps makes the views. */
     @Test
     void aServerWithoutTheConfigurationGivesWayAlthoughNewViewsKeepComing() {
-        Neighborhood all = formed(documented());
-        Neighborhood.House flip = all.house("flip");
-        all.house("flip1").gets = it -> !(it instanceof Message.ConfigurationOffered);
+        NodeCluster all = formed(documented());
+        NodeCluster.TestNode flip = all.testNode("flip");
+        all.testNode("flip1").gets = it -> !(it instanceof Message.ConfigurationOffered);
         flip.proposes("configuration 1");
 
         for (int turn = 0; turn < 6; turn++) {
@@ -155,34 +156,34 @@ class NodeTest {
 
     @Test
     void nothingMovesWhileNothingHappens() {
-        Neighborhood all = formed(documented());
-        int runs = all.house("flip").runs.size();
-        long epoch = all.house("flip").status().view().epoch();
+        NodeCluster all = formed(documented());
+        int runs = all.testNode("flip").runs.size();
+        long epoch = all.testNode("flip").status().view().epoch();
 
         all.passes(Duration.ofMinutes(1));
 
-        assertThat(all.house("flip").runs).hasSize(runs);
-        assertThat(all.house("flip").status().view().epoch()).isEqualTo(epoch);
+        assertThat(all.testNode("flip").runs).hasSize(runs);
+        assertThat(all.testNode("flip").status().view().epoch()).isEqualTo(epoch);
     }
 
     @Test
     void dataOfADeadServerAreTakenOverAndHandedBack() {
-        Neighborhood all = formed(documented());
+        NodeCluster all = formed(documented());
 
-        all.house("flip1").dies();
-        all.house("flip1").held.clear();
+        all.testNode("flip1").dies();
+        all.testNode("flip1").held.clear();
         Duration takeover = all.until(() -> all.table().equals(FLIP_HAS_BOTH));
 
         assertThat(takeover).isLessThan(Duration.ofMillis(2200));
-        all.house("flip1").starts(documented(), NodeTest::read, Rules.ALL);
+        all.testNode("flip1").starts(documented(), NodeTest::read, Rules.ALL);
         all.until(() -> all.table().equals(ALL_UP));
         assertThat(all.mostHolders.values()).containsOnly(1);
     }
 
     @Test
     void aServerThatLeavesHandsOverAtOnceAndEnds() {
-        Neighborhood all = formed(documented());
-        Neighborhood.House flip1 = all.house("flip1");
+        NodeCluster all = formed(documented());
+        NodeCluster.TestNode flip1 = all.testNode("flip1");
 
         flip1.step(new Event.Leave());
         Duration handover = all.until(() -> all.table().equals(FLIP_HAS_BOTH));
@@ -195,10 +196,10 @@ class NodeTest {
 
     @Test
     void underStopAnIsolatedServerReleasesBeforeAnotherTakesOver() {
-        Neighborhood all = formed(STOPPING);
+        NodeCluster all = formed(STOPPING);
 
         all.cut("flip1");
-        all.until(() -> all.house("flip1").held.isEmpty());
+        all.until(() -> all.testNode("flip1").held.isEmpty());
         assertThat(all.table()).containsExactly("192.168.0.2 flip");
         all.until(() -> all.table().equals(FLIP_HAS_BOTH));
         all.heal();
@@ -209,7 +210,7 @@ class NodeTest {
 
     @Test
     void underFreezeAnIsolatedServerKeepsItsDataUntilItHearsTheNewView() {
-        Neighborhood all = formed(documented());
+        NodeCluster all = formed(documented());
 
         all.cut("flip1");
         all.passes(Duration.ofSeconds(30));
@@ -222,8 +223,8 @@ class NodeTest {
 
     @Test
     void inATotalPartitionNothingMoves() {
-        Neighborhood all = formed(documented());
-        int runs = all.house("flip1").runs.size();
+        NodeCluster all = formed(documented());
+        int runs = all.testNode("flip1").runs.size();
 
         all.cut("flip");
         all.cut("flip1");
@@ -231,52 +232,52 @@ class NodeTest {
         all.passes(Duration.ofSeconds(30));
 
         assertThat(all.table()).isEqualTo(ALL_UP);
-        assertThat(all.house("flip1").runs).hasSize(runs);
-        assertThat(all.house("flip1").status().leased()).isFalse();
+        assertThat(all.testNode("flip1").runs).hasSize(runs);
+        assertThat(all.testNode("flip1").status().leased()).isFalse();
     }
 
     @Test
     void aServerWithAFailingScriptIsExcludedUntilItIsNeeded() {
-        Neighborhood all = new Neighborhood(documented(), NodeTest::read);
-        all.house("flip1")
+        NodeCluster all = new NodeCluster(documented(), NodeTest::read);
+        all.testNode("flip1")
                 .runOutcomes
                 .put("alive 192.168.0.1", new RunOutcome.Failed(Duration.ZERO, "exit code 3"));
         all.allStart();
 
         all.until(() -> all.table().equals(FLIP_HAS_BOTH));
-        all.house("flip1").runOutcomes.clear();
+        all.testNode("flip1").runOutcomes.clear();
         all.passes(Duration.ofMinutes(10));
         assertThat(all.table()).isEqualTo(FLIP_HAS_BOTH);
 
         all.cut("flip");
-        all.until(() -> all.house("flip1").held.size() == 2);
+        all.until(() -> all.testNode("flip1").held.size() == 2);
     }
 
     @Test
     void anOfferedConfigurationComesIntoForceEverywhere() {
-        Neighborhood all = formed(documented());
+        NodeCluster all = formed(documented());
 
-        all.house("flip2").proposes("configuration 1");
+        all.testNode("flip2").proposes("configuration 1");
         all.until(() -> all.table().size() == 3);
 
         assertThat(all.table()).contains("192.168.0.3 flip1");
-        assertThat(all.house("flip").status().configurationVersion()).isEqualTo(1);
+        assertThat(all.testNode("flip").status().configurationVersion()).isEqualTo(1);
     }
 
     /** I3: under {@code freeze}, the others do not have to wait until the handover times out. */
     @Test
     void aServerThatCannotReadTheAgreedConfigurationHandsOverItsData() {
-        Neighborhood all = new Neighborhood(documented(), NodeTest::read);
-        CatalogReader older =
+        NodeCluster all = new NodeCluster(documented(), NodeTest::read);
+        ClusterSpecReader older =
                 text -> {
                     throw new IllegalArgumentException("a key of a later version");
                 };
-        all.house("flip").starts(documented(), NodeTest::read, Rules.ALL);
-        all.house("flip1").starts(documented(), older, Rules.ALL);
-        all.house("flip2").starts(documented(), NodeTest::read, Rules.ALL);
+        all.testNode("flip").starts(documented(), NodeTest::read, Rules.ALL);
+        all.testNode("flip1").starts(documented(), older, Rules.ALL);
+        all.testNode("flip2").starts(documented(), NodeTest::read, Rules.ALL);
         all.until(() -> all.table().equals(ALL_UP));
 
-        all.house("flip").proposes("configuration 1");
+        all.testNode("flip").proposes("configuration 1");
         Duration took =
                 all.until(
                         () ->
@@ -289,19 +290,19 @@ class NodeTest {
 
         assertThat(took).isLessThan(Duration.ofSeconds(5));
         assertThat(all.mostHolders.values()).containsOnly(1);
-        assertThat(all.house("flip1").notices)
+        assertThat(all.testNode("flip1").notices)
                 .filteredOn(notice -> notice.sentence().startsWith("everything is released"))
                 .hasSize(1);
     }
 
     @Test
     void anInvalidConfigurationIsRefusedWithAReason() {
-        Neighborhood all = formed(documented());
-        all.house("flip").notices.clear();
+        NodeCluster all = formed(documented());
+        all.testNode("flip").notices.clear();
 
-        all.house("flip").proposes("nonsense");
+        all.testNode("flip").proposes("nonsense");
 
-        assertThat(all.house("flip").notices)
+        assertThat(all.testNode("flip").notices)
                 .contains(
                         new Notice.Warned(
                                 "a configuration is refused, nothing changes: line 1 is no"
@@ -310,25 +311,25 @@ class NodeTest {
 
     @Test
     void aStalledDiskDelaysVotesAndNothingElse() {
-        Neighborhood all = formed(documented());
-        all.house("flip2").diskStalled = true;
-        all.house("flip1").dies();
-        all.house("flip1").held.clear();
+        NodeCluster all = formed(documented());
+        all.testNode("flip2").diskStalled = true;
+        all.testNode("flip1").dies();
+        all.testNode("flip1").held.clear();
 
         all.passes(Duration.ofSeconds(10));
 
         assertThat(all.table()).as("two votes are needed").containsExactly("192.168.0.2 flip");
-        assertThat(all.house("flip2").status().persistedBehind()).isPositive();
-        assertThat(all.house("flip").status().leased()).as("pings are answered").isTrue();
-        all.house("flip2").diskRecovers();
+        assertThat(all.testNode("flip2").status().persistedBehind()).isPositive();
+        assertThat(all.testNode("flip").status().leased()).as("pings are answered").isTrue();
+        all.testNode("flip2").diskRecovers();
         all.until(() -> all.table().equals(FLIP_HAS_BOTH));
     }
 
     @Test
     void allServersGoAndComeBack() {
-        Neighborhood all = formed(documented());
+        NodeCluster all = formed(documented());
         for (String each : List.of("flip", "flip1", "flip2")) {
-            all.house(each).dies();
+            all.testNode(each).dies();
         }
         assertThat(all.table()).as("left behind").isEqualTo(ALL_UP);
 
@@ -341,8 +342,8 @@ class NodeTest {
 
     @Test
     void anEndedNodeDoesNothing() {
-        Neighborhood all = formed(documented());
-        Neighborhood.House flip1 = all.house("flip1");
+        NodeCluster all = formed(documented());
+        NodeCluster.TestNode flip1 = all.testNode("flip1");
         Node node = flip1.node();
         flip1.step(new Event.Leave());
         all.until(() -> !flip1.nodeExits.isEmpty());

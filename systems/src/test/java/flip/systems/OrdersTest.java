@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.Rules;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.Document;
-import flip.systems.catalog.Order;
-import flip.systems.catalog.Order.Kind;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.placement.Draft;
+import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -23,53 +23,54 @@ class OrdersTest {
     private static final Duration A_WHILE = Duration.ofSeconds(5);
     private static final List<String> IDS = List.of("a", "b", "c");
 
-    private Catalog file = Given.documented();
-    private Catalog inForce = file;
-    private Neighborhood all = new Neighborhood(file, this::read);
+    private ClusterSpec file = Given.documented();
+    private ClusterSpec inForce = file;
+    private NodeCluster all = new NodeCluster(file, this::read);
 
-    private Catalog read(String text) {
+    private ClusterSpec read(String text) {
         return Document.read(text, part -> file);
     }
 
     private void start(Duration failback) {
         Supervision supervision = Supervision.of(ImmutableList.of(), false, failback, Program.NONE);
         file =
-                Given.catalog(
+                Given.clusterSpec(
                         IDS.stream().map(Given::server).toList(),
                         Given.stopping(Given.spec(IDS, "x", "y")).with(supervision));
-        inForce = Draft.first(file);
-        all = new Neighborhood(inForce, this::read);
+        inForce = DocumentDraft.first(file);
+        all = new NodeCluster(inForce, this::read);
         all.allStart();
         all.passes(A_WHILE.multipliedBy(2));
     }
 
-    private static Order order(Kind kind, String server, String system, String group) {
-        return new Order(kind, server, system, group, new Order.Note("root@c", 1, 0, ""));
+    private static Constraint constraint(Kind kind, String server, String system, String group) {
+        return new Constraint(
+                kind, server, system, group, new Constraint.Metadata("root@c", 1, 0, ""));
     }
 
-    private void change(UnaryOperator<Draft> change) {
-        Draft draft = new Draft(inForce, all.house("c").node().view());
+    private void change(UnaryOperator<DocumentDraft> change) {
+        DocumentDraft draft = new DocumentDraft(inForce, all.testNode("c").node().view());
         inForce = change.apply(draft).build("root@c", "a change");
-        all.house("c").proposes(inForce.configuration().text());
+        all.testNode("c").proposes(inForce.configuration().text());
         all.passes(A_WHILE);
     }
 
     private void give(Kind kind, String server, String system, String group) {
-        change(draft -> draft.add(order(kind, server, system, group)));
+        change(draft -> draft.add(constraint(kind, server, system, group)));
     }
 
     private void endOrders() {
-        change(draft -> draft.removeIf(order -> true));
+        change(draft -> draft.removeIf(constraint -> true));
     }
 
     private void crash(String server) {
-        all.house(server).dies();
-        all.house(server).held.clear();
+        all.testNode(server).dies();
+        all.testNode(server).held.clear();
         all.passes(A_WHILE.multipliedBy(2));
     }
 
     private void restart(String server) {
-        all.house(server).starts(Draft.first(file), this::read, Rules.ALL);
+        all.testNode(server).starts(DocumentDraft.first(file), this::read, Rules.ALL);
         all.passes(A_WHILE.multipliedBy(2));
     }
 
@@ -122,13 +123,13 @@ class OrdersTest {
     void nothingRunsDuringAPause() {
         start(Duration.ZERO);
         give(Kind.PAUSE, "", "", "");
-        IDS.forEach(id -> all.house(id).runs.clear());
+        IDS.forEach(id -> all.testNode(id).runs.clear());
 
         give(Kind.MOVE, "c", "ip", "y");
         crash("a");
-        assertThat(IDS).allMatch(id -> all.house(id).runs.isEmpty());
+        assertThat(IDS).allMatch(id -> all.testNode(id).runs.isEmpty());
 
-        change(draft -> draft.removeIf(order -> order.kind() == Kind.PAUSE));
+        change(draft -> draft.removeIf(constraint -> constraint.kind() == Kind.PAUSE));
         assertThat(all.table()).hasSize(2).contains("y c");
     }
 
@@ -167,8 +168,8 @@ class OrdersTest {
         start(Duration.ZERO);
         give(Kind.PAUSE, "", "", "");
         List<String> fewer = List.of("b", "c");
-        Catalog withoutA =
-                Given.catalog(
+        ClusterSpec withoutA =
+                Given.clusterSpec(
                         1, fewer.stream().map(Given::server).toList(), Given.spec(fewer, "x", "y"));
 
         assertThatThrownBy(() -> give(Kind.DRAIN, "a", "", "")).hasMessageContaining("is paused");
@@ -181,7 +182,7 @@ class OrdersTest {
         start(Duration.ZERO);
         give(Kind.BAN, "a", "ip", "x");
         file =
-                Given.catalog(
+                Given.clusterSpec(
                         1,
                         IDS.stream().map(Given::server).toList(),
                         Given.spec(

@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.excluding;
 import static flip.systems.Given.named;
 import static flip.systems.Given.server;
@@ -12,7 +12,7 @@ import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.Kind;
@@ -52,9 +52,11 @@ class PlacementPropertiesTest {
                     .toList();
         }
 
-        View view(Catalog catalog, int upBits) {
+        View view(ClusterSpec clusterSpec, int upBits) {
             return Given.view(
-                    1, catalog, up(upBits).stream().map(ServerId::value).toArray(String[]::new));
+                    1,
+                    clusterSpec,
+                    up(upBits).stream().map(ServerId::value).toArray(String[]::new));
         }
     }
 
@@ -66,15 +68,15 @@ class PlacementPropertiesTest {
             for (int combination = 0; combination < combinations; combination++) {
                 Carriers carriers = carriers(servers, combination);
                 for (int data = 0; data <= 7; data += 1 + data / 3) {
-                    Catalog catalog = everyKind(carriers, data);
-                    View allUp = carriers.view(catalog, (1 << servers) - 1);
+                    ClusterSpec clusterSpec = everyKind(carriers, data);
+                    View allUp = carriers.view(clusterSpec, (1 << servers) - 1);
                     for (int up = 0; up < 1 << servers; up++) {
-                        View now = carriers.view(catalog, up);
-                        assertSharded(of(catalog, now, "shard"), carriers.up(up), servers);
-                        assertOnlyOrphansMoved(catalog, allUp, now, carriers.up(up));
-                        assertThat(of(catalog, now, "replicate").values())
+                        View now = carriers.view(clusterSpec, up);
+                        assertSharded(of(clusterSpec, now, "shard"), carriers.up(up), servers);
+                        assertOnlyOrphansMoved(clusterSpec, allUp, now, carriers.up(up));
+                        assertThat(of(clusterSpec, now, "replicate").values())
                                 .allMatch(carriers.up(up)::equals);
-                        assertThat(of(catalog, now, "singleton").values())
+                        assertThat(of(clusterSpec, now, "singleton").values())
                                 .allMatch(carriers.up(up).stream().limit(1).toList()::equals);
                     }
                 }
@@ -103,19 +105,19 @@ class PlacementPropertiesTest {
                     IntStream.rangeClosed(1, random.nextInt(1, 4))
                             .mapToObj(number -> named(any(random, count), "system " + number))
                             .toArray(SystemSpec[]::new);
-            Catalog catalog = catalog(servers, specs);
+            ClusterSpec clusterSpec = clusterSpec(servers, specs);
             int upBits = random.nextInt(1 << count);
             View view =
                     excluding(
-                            new Carriers(servers).view(catalog, upBits),
-                            exclusions(random, catalog, count));
+                            new Carriers(servers).view(clusterSpec, upBits),
+                            exclusions(random, clusterSpec, count));
 
             Exclusion[] ofTheUp =
                     view.exclusions().stream()
                             .filter(each -> view.isUp(each.server()))
                             .toArray(Exclusion[]::new);
 
-            for (SystemSpec spec : catalog.systems().values()) {
+            for (SystemSpec spec : clusterSpec.systems().values()) {
                 Map<String, ImmutableList<ServerId>> now = Placement.of(spec, view);
                 for (DataGroup group : spec.groups()) {
                     ImmutableList<ServerId> owners = Objects.requireNonNull(now.get(group.name()));
@@ -156,9 +158,10 @@ class PlacementPropertiesTest {
         return spec(kind, carriers, groups);
     }
 
-    private static Exclusion[] exclusions(SplittableRandom random, Catalog catalog, int servers) {
+    private static Exclusion[] exclusions(
+            SplittableRandom random, ClusterSpec clusterSpec, int servers) {
         List<Exclusion> exclusions = new ArrayList<>();
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             for (DataGroup group : spec.groups()) {
                 for (int each = 0; each < servers; each++) {
                     if (random.nextInt(5) == 0) {
@@ -214,13 +217,13 @@ class PlacementPropertiesTest {
     }
 
     /** Makes a system of each kind, with the same servers and data. */
-    private static Catalog everyKind(Carriers carriers, int data) {
+    private static ClusterSpec everyKind(Carriers carriers, int data) {
         List<String> names = carriers.all().stream().map(each -> each.id().value()).toList();
         List<DataGroup> groups =
                 IntStream.range(0, data).mapToObj(each -> Given.group("d" + each)).toList();
         List<Server> roster = new ArrayList<>(carriers.all());
         roster.add(server("arbiter", 0));
-        return catalog(
+        return clusterSpec(
                 roster,
                 named(spec(Kind.SHARD, names, groups), "shard"),
                 named(spec(Kind.REPLICATE, names, groups), "replicate"),
@@ -228,8 +231,8 @@ class PlacementPropertiesTest {
     }
 
     private static Map<String, ImmutableList<ServerId>> of(
-            Catalog catalog, View view, String system) {
-        return Placement.of(Objects.requireNonNull(catalog.systems().get(system)), view);
+            ClusterSpec clusterSpec, View view, String system) {
+        return Placement.of(Objects.requireNonNull(clusterSpec.systems().get(system)), view);
     }
 
     private static void assertSharded(
@@ -251,10 +254,10 @@ class PlacementPropertiesTest {
     }
 
     private static void assertOnlyOrphansMoved(
-            Catalog catalog, View allUp, View now, List<ServerId> up) {
+            ClusterSpec clusterSpec, View allUp, View now, List<ServerId> up) {
         for (String kind : List.of("shard", "singleton")) {
-            Map<String, ImmutableList<ServerId>> owners = of(catalog, now, kind);
-            of(catalog, allUp, kind)
+            Map<String, ImmutableList<ServerId>> owners = of(clusterSpec, now, kind);
+            of(clusterSpec, allUp, kind)
                     .forEach(
                             (group, home) -> {
                                 if (up.containsAll(home)) {

@@ -1,7 +1,7 @@
 package flip.systems;
 
 import static flip.systems.Given.at;
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.group;
 import static flip.systems.Given.id;
 import static flip.systems.Given.server;
@@ -18,7 +18,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -29,17 +29,18 @@ class ReconcilerTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
 
     /** The plan gives 1 to a and 2 to b when all servers are up. */
-    private static final Catalog CATALOG = catalog(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec CATALOG =
+            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
 
-    private static final Catalog STOPPING =
-            catalog(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
+    private static final ClusterSpec STOPPING =
+            clusterSpec(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
 
     /** Makes a stage in which server a holds 1, and all have settled. */
-    static Stage holding(Catalog catalog) {
-        Stage stage = Stage.of("a");
+    static ReconcilerFixture holding(ClusterSpec clusterSpec) {
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).containsExactly("alive 1", "settle 1");
         assertThat(stage.acquires("1")).isEmpty();
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
@@ -48,7 +49,7 @@ class ReconcilerTest {
 
     @Test
     void afterACutTheWaitForAReleaseBeginsWithTheNewLease() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("c", 1);
         stage.leasedUntil(Moment.NEVER);
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
@@ -69,7 +70,7 @@ class ReconcilerTest {
 
     @Test
     void theWaitForAReleaseBeginsWhenTheServerIsUp() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("c", 1);
         Duration handover = Given.ip(CATALOG).handoverTimeout();
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
@@ -89,7 +90,7 @@ class ReconcilerTest {
 
     @Test
     void aDatumIsAcquiredAfterAllOthersReleasedIt() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
 
         assertThat(stage.reconcile()).containsExactly("settle 1");
@@ -105,7 +106,7 @@ class ReconcilerTest {
 
     @Test
     void itIsNoNewsThatAServerWithoutDataHasSettledAgain() {
-        Stage stage = Stage.of("c");
+        ReconcilerFixture stage = ReconcilerFixture.of("c");
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
         assertThat(stage.reconcile()).containsExactly("settle 1");
         assertThat(stage.settledNews).as("nobody knows what it holds").isTrue();
@@ -114,7 +115,7 @@ class ReconcilerTest {
         assertThat(stage.reconcile()).containsExactly("settle 2");
         assertThat(stage.settledNews).isFalse();
 
-        Catalog grown = catalog(1, SERVERS, spec(List.of("a", "b"), "1", "2", "3"));
+        ClusterSpec grown = clusterSpec(1, SERVERS, spec(List.of("a", "b"), "1", "2", "3"));
         stage.installs(view(3, grown, "a", "c"), grown);
         assertThat(stage.reconcile()).containsExactly("settle 3");
         assertThat(stage.settledNews).as("3 is new: its owner waits for everybody").isTrue();
@@ -123,29 +124,30 @@ class ReconcilerTest {
     @Test
     void nothingIsAcquiredUnlessAllOfI4Holds() {
         View all = view(1, CATALOG, "a", "b", "c");
-        Stage unleased = ready();
+        ReconcilerFixture unleased = ready();
         unleased.leasedUntil(unleased.now());
-        Stage proposedDown = ready();
+        ReconcilerFixture proposedDown = ready();
         proposedDown.isProposedDown();
-        Stage behind = ready();
+        ReconcilerFixture behind = ready();
         behind.knows(2);
-        Stage anotherLife = ready();
+        ReconcilerFixture anotherLife = ready();
         anotherLife.startsIncarnation(2);
-        Stage relinquishing = ready();
+        ReconcilerFixture relinquishing = ready();
         relinquishing.reconciler.releaseAll(1);
 
-        for (Stage stage : List.of(unleased, proposedDown, behind, anotherLife, relinquishing)) {
+        for (ReconcilerFixture stage :
+                List.of(unleased, proposedDown, behind, anotherLife, relinquishing)) {
             stage.installs(all, CATALOG);
             assertThat(stage.reconcile()).doesNotContain("alive 1");
             assertThat(stage.reconcile()).doesNotContain("alive 1");
         }
-        Stage control = ready();
+        ReconcilerFixture control = ready();
         control.installs(all, CATALOG);
         assertThat(control.reconcile()).contains("alive 1");
     }
 
-    private static Stage ready() {
-        Stage stage = Stage.of("a");
+    private static ReconcilerFixture ready() {
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
         return stage;
@@ -153,11 +155,11 @@ class ReconcilerTest {
 
     @Test
     void aServerSettlesAfterItReleasedADatumOfAnotherServer() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
 
         // Without a, both data belong to b. Server a only sees the plan here, not that it is down
         // itself.
-        Catalog moved = catalog(1, SERVERS, spec(List.of("b"), "1", "2"));
+        ClusterSpec moved = clusterSpec(1, SERVERS, spec(List.of("b"), "1", "2"));
         stage.installs(view(2, moved, "a", "b", "c"), moved);
 
         assertThat(stage.reconcile()).containsExactly("down 1");
@@ -170,10 +172,10 @@ class ReconcilerTest {
 
     @Test
     void anUnwantedAliveIsEndedAndReleasedBeforeTheServerSettles() {
-        Stage stage = ready();
+        ReconcilerFixture stage = ready();
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
         assertThat(stage.reconcile()).containsExactly("alive 1", "settle 1");
-        Catalog moved = catalog(1, SERVERS, spec(List.of("b"), "1", "2"));
+        ClusterSpec moved = clusterSpec(1, SERVERS, spec(List.of("b"), "1", "2"));
         stage.installs(view(2, moved, "a", "b", "c"), moved);
 
         assertThat(stage.reconcile()).containsExactly("cancel 1");
@@ -186,7 +188,7 @@ class ReconcilerTest {
 
     @Test
     void dataOfADeadServerAreAcquiredAfterTheOthersSettled() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
         stage.installs(view(2, CATALOG, "a", "c"), CATALOG);
 
         // Server c was never an owner, and b is down. So no server has to settle first.
@@ -195,7 +197,7 @@ class ReconcilerTest {
 
     @Test
     void underStopEverythingIsReleasedWhenTheLeaseEnds() {
-        Stage stage = holding(STOPPING);
+        ReconcilerFixture stage = holding(STOPPING);
         stage.leasedUntil(at(1000));
         stage.passes(Duration.ofMillis(999));
         assertThat(stage.reconcile()).isEmpty();
@@ -212,10 +214,11 @@ class ReconcilerTest {
     /** I3: all releases must fit the guard, so none waits for another. */
     @Test
     void underStopTheEndOfALeaseIgnoresTheLimitOfParallelRuns() {
-        Catalog catalog =
-                catalog(SERVERS, Given.parallel(stopping(spec(List.of("a"), "1", "2", "3")), 1));
-        Stage stage = ready();
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        ClusterSpec clusterSpec =
+                clusterSpec(
+                        SERVERS, Given.parallel(stopping(spec(List.of("a"), "1", "2", "3")), 1));
+        ReconcilerFixture stage = ready();
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).containsExactly("alive 1", "settle 1");
         assertThat(stage.acquires("1")).containsExactly("alive 2");
         assertThat(stage.acquires("2")).containsExactly("alive 3");
@@ -228,15 +231,15 @@ class ReconcilerTest {
 
     @Test
     void underFreezeTheEndOfALeaseEndsOnlyRunningAlives() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         SERVERS,
                         spec(
                                 SystemSpec.Kind.SHARD,
                                 List.of("a"),
                                 List.of(group("1"), group("pair", "2", "3"))));
-        Stage stage = ready();
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        ReconcilerFixture stage = ready();
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).containsExactly("alive 1", "alive 2", "settle 1");
         stage.acquires("1");
         assertThat(stage.acquires("2")).containsExactly("alive 3");
@@ -255,7 +258,7 @@ class ReconcilerTest {
 
     @Test
     void underFreezeTheWaitForAReleaseEnds() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("c", 1);
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
         stage.reconcile();
@@ -274,7 +277,7 @@ class ReconcilerTest {
 
     @Test
     void underStopTheWaitForAReleaseNeverEnds() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("c", 1);
         stage.installs(view(1, STOPPING, "a", "b", "c"), STOPPING);
         stage.reconcile();
@@ -287,7 +290,7 @@ class ReconcilerTest {
 
     @Test
     void aReleasedIncarnationAcquiresNothingAnyMore() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
 
         stage.reconciler.releaseAll(1);
         assertThat(stage.reconcile()).containsExactly("down 1");
@@ -310,7 +313,7 @@ class ReconcilerTest {
 
     @Test
     void aNewIncarnationSettlesAgain() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
         stage.reconciler.releaseAll(1);
         stage.reconcile();
         stage.releases("1");
@@ -323,7 +326,7 @@ class ReconcilerTest {
 
     @Test
     void aServerThatIsDownInTheViewReleasesEverything() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
 
         stage.installs(view(2, CATALOG, "b", "c"), CATALOG);
 
@@ -333,7 +336,7 @@ class ReconcilerTest {
 
     @Test
     void anOlderViewIsNeverInstalled() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.installs(view(5, CATALOG, "a"), CATALOG);
 
         assertThatThrownBy(() -> stage.installs(view(4, CATALOG, "a")))
@@ -343,7 +346,7 @@ class ReconcilerTest {
 
     @Test
     void aRunThatIsNotActiveCannotEnd() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
 
         assertThatThrownBy(
                         () ->
@@ -354,7 +357,7 @@ class ReconcilerTest {
 
     @Test
     void aQuietServerChecksNothing() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
 
         assertThat(stage.reconciler.wakeAt()).isEqualTo(Moment.FOREVER);
         assertThat(stage.reconcile()).isEmpty();
@@ -363,7 +366,7 @@ class ReconcilerTest {
 
     @Test
     void everyChangeOfOwnersIsReported() {
-        Stage stage = Stage.of("a");
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.installs(view(1, CATALOG, "a", "b", "c"), CATALOG);
         stage.reconcile();
         assertThat(stage.notices)
@@ -376,7 +379,7 @@ class ReconcilerTest {
         assertThat(stage.notices)
                 .containsExactly(new Notice.Assigned(2, "ip", "1", "b", "a", "a is down"));
 
-        Catalog empty = catalog(1, SERVERS);
+        ClusterSpec empty = clusterSpec(1, SERVERS);
         stage.installs(view(3, empty, "a", "b", "c"), empty);
         stage.reconcile();
         assertThat(stage.notices).as("what an operator has removed is no problem").isEmpty();

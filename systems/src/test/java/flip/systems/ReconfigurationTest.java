@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.group;
 import static flip.systems.Given.server;
 import static flip.systems.Given.spec;
@@ -15,7 +15,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.SystemSpec;
@@ -27,14 +27,15 @@ import org.junit.jupiter.api.Test;
 /** Environment of scripts, and effects of a new configuration on the data of server a. */
 class ReconfigurationTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
-    private static final Catalog CATALOG = catalog(SERVERS, spec(List.of("a", "b"), "1", "2"));
-    private static final Catalog STOPPING =
-            catalog(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
+    private static final ClusterSpec CATALOG =
+            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec STOPPING =
+            clusterSpec(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
 
     @Test
     void aViewWithoutItsConfigurationStartsAndSettlesNothing() {
-        Stage stage = holding(CATALOG);
-        Catalog moved = catalog(1, SERVERS, spec(List.of("b"), "1", "2"));
+        ReconcilerFixture stage = holding(CATALOG);
+        ClusterSpec moved = clusterSpec(1, SERVERS, spec(List.of("b"), "1", "2"));
         View view = view(2, moved, "a", "b", "c");
 
         stage.installs(view);
@@ -47,7 +48,7 @@ class ReconfigurationTest {
 
     @Test
     void aDatumIsReleasedByItsOldToolBeforeTheNewOneAcquiresIt() {
-        Stage stage = holding(CATALOG);
+        ReconcilerFixture stage = holding(CATALOG);
         DataGroup changed =
                 new DataGroup(
                         "1",
@@ -57,8 +58,8 @@ class ReconfigurationTest {
                                         "{\"interface\":\"eth1\"}",
                                         ImmutableSortedMap.of("FLIP_CONFIG_interface", "eth1"))),
                         ImmutableList.of());
-        Catalog next =
-                catalog(
+        ClusterSpec next =
+                clusterSpec(
                         1,
                         SERVERS,
                         spec(
@@ -78,9 +79,9 @@ class ReconfigurationTest {
 
     @Test
     void aDatumThatMovesToAnotherSystemIsReleasedFirst() {
-        Stage stage = holding(CATALOG);
-        Catalog renamed =
-                catalog(1, SERVERS, Given.named(spec(List.of("a", "b"), "1", "2"), "address"));
+        ReconcilerFixture stage = holding(CATALOG);
+        ClusterSpec renamed =
+                clusterSpec(1, SERVERS, Given.named(spec(List.of("a", "b"), "1", "2"), "address"));
         stage.says("b", 2);
         stage.says("c", 2);
         stage.installs(view(2, renamed, "a", "b", "c"), renamed);
@@ -93,7 +94,7 @@ class ReconfigurationTest {
     /** I3: a driver that hangs must be replaced, and its data released, within the guard. */
     @Test
     void anUrgentDownMustBeAnsweredWithinHalfOfTheGuard() {
-        Stage stage = holding(STOPPING);
+        ReconcilerFixture stage = holding(STOPPING);
         stage.leasedUntil(Moment.NEVER);
 
         assertThat(stage.reconcile()).contains("down 1");
@@ -103,7 +104,7 @@ class ReconfigurationTest {
 
     @Test
     void aDownUnderALeaseHasItsFullTimeout() {
-        Stage stage = holding(STOPPING);
+        ReconcilerFixture stage = holding(STOPPING);
         stage.installs(view(2, STOPPING, "b", "c"), STOPPING);
 
         assertThat(stage.reconcile()).contains("down 1");
@@ -112,7 +113,7 @@ class ReconfigurationTest {
 
     @Test
     void scriptsGetTheirEnvironmentVariables() {
-        Stage stage = holding(STOPPING);
+        ReconcilerFixture stage = holding(STOPPING);
         assertThat(stage.lastRun.environment())
                 .containsExactly(
                         Map.entry("FLIP_DATUM", "1"),

@@ -1,13 +1,13 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.documented;
 import static flip.systems.Given.stopping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rule;
 import flip.membership.Rules;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,22 +21,22 @@ class ReleaseControlsTest {
     private static final List<String> ALL_UP = List.of("192.168.0.1 flip1", "192.168.0.2 flip");
     private static final List<String> FLIP_HAS_BOTH =
             List.of("192.168.0.1 flip", "192.168.0.2 flip");
-    private static final Catalog STOPPING =
-            catalog(
+    private static final ClusterSpec STOPPING =
+            clusterSpec(
                     documented().configuration().roster().servers(),
                     stopping(Given.ip(documented())));
 
-    private static Catalog read(String text) {
+    private static ClusterSpec read(String text) {
         throw new IllegalArgumentException("nobody has any other configuration: " + text);
     }
 
     /** Makes a cluster in which flip has taken over a datum of its dead owner. */
-    private static Neighborhood takenOver(Rules rules) {
-        Neighborhood all = new Neighborhood(STOPPING, ReleaseControlsTest::read);
+    private static NodeCluster takenOver(Rules rules) {
+        NodeCluster all = new NodeCluster(STOPPING, ReleaseControlsTest::read);
         all.allStart(rules);
         all.until(() -> all.table().equals(ALL_UP));
-        all.house("flip1").dies();
-        all.house("flip1").held.clear();
+        all.testNode("flip1").dies();
+        all.testNode("flip1").held.clear();
         all.until(() -> all.table().equals(FLIP_HAS_BOTH));
         all.passes(Duration.ofSeconds(5));
         all.mostHolders.clear();
@@ -44,9 +44,9 @@ class ReleaseControlsTest {
     }
 
     /** Has the owner come back. */
-    private static Neighborhood givenBack(Rules rules) {
-        Neighborhood all = takenOver(rules);
-        all.house("flip1").starts(STOPPING, ReleaseControlsTest::read, rules);
+    private static NodeCluster givenBack(Rules rules) {
+        NodeCluster all = takenOver(rules);
+        all.testNode("flip1").starts(STOPPING, ReleaseControlsTest::read, rules);
         all.until(() -> all.table().equals(ALL_UP));
         return all;
     }
@@ -63,15 +63,15 @@ class ReleaseControlsTest {
      * The holder is cut off just after its lease was extended. Another machine with its id starts
      * and hears the others. Then the owner comes back.
      */
-    private static Neighborhood anotherMachineSpeaks(Rules rules) {
-        Neighborhood all = takenOver(rules);
+    private static NodeCluster anotherMachineSpeaks(Rules rules) {
+        NodeCluster all = takenOver(rules);
         Duration nearlyWhole = Given.TIMING.pingTimeout().minus(Duration.ofMillis(100));
-        all.until(() -> all.house("flip").status().leaseLeft().compareTo(nearlyWhole) > 0);
+        all.until(() -> all.testNode("flip").status().leaseLeft().compareTo(nearlyWhole) > 0);
         all.cut("flip");
         all.build("flip'").starts(STOPPING, ReleaseControlsTest::read, rules);
         all.passes(Given.TIMING.gossipInterval().minus(Duration.ofMillis(100)));
-        all.house("flip1").starts(STOPPING, ReleaseControlsTest::read, rules);
-        all.until(() -> all.house("flip1").held.contains(DATUM));
+        all.testNode("flip1").starts(STOPPING, ReleaseControlsTest::read, rules);
+        all.until(() -> all.testNode("flip1").held.contains(DATUM));
         return all;
     }
 

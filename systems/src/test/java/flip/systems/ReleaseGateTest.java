@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.group;
 import static flip.systems.Given.id;
 import static flip.systems.Given.member;
@@ -18,7 +18,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
@@ -36,8 +36,8 @@ class ReleaseGateTest {
             List.of(server("a"), server("b"), server("c"), server("d"));
 
     /** Server d is an arbiter. */
-    private static final Catalog CATALOG =
-            catalog(SERVERS, spec(List.of("a", "b", "c"), "1", "2", "3"));
+    private static final ClusterSpec CATALOG =
+            clusterSpec(SERVERS, spec(List.of("a", "b", "c"), "1", "2", "3"));
 
     private final PlanHistory history = new PlanHistory();
     private final Map<ServerId, MemberStatus> members = new TreeMap<>();
@@ -52,8 +52,8 @@ class ReleaseGateTest {
         return awaited(Rules.ALL, plan);
     }
 
-    private Plan plan(View view, Catalog catalog) {
-        Plan plan = new Plan(catalog, view, id("a"));
+    private Plan plan(View view, ClusterSpec clusterSpec) {
+        Plan plan = new Plan(clusterSpec, view, id("a"));
         history.add(plan);
         return plan;
     }
@@ -69,7 +69,7 @@ class ReleaseGateTest {
     /** Each server first releases what somebody else may have put on its host. */
     @Test
     void ofADatumThatIsNewInTheConfigurationEverybodyMustSettleTheSameEpoch() {
-        Catalog without = catalog(SERVERS, spec(List.of("a", "b", "c"), "2", "3"));
+        ClusterSpec without = clusterSpec(SERVERS, spec(List.of("a", "b", "c"), "2", "3"));
         plan(view(5, without, "a", "b", "c"), without);
         Plan plan = plan(6, "a", "b", "c");
         says("b", 5);
@@ -165,8 +165,8 @@ class ReleaseGateTest {
     /** The new configuration removes b from the system, and gives its data to a. */
     @Test
     void aServerThatANewConfigurationRemovedFromTheSystemIsAwaited() {
-        Catalog before = catalog(SERVERS, spec(List.of("b"), "1"));
-        Catalog after = catalog(1, SERVERS, spec(List.of("a"), "1"));
+        ClusterSpec before = clusterSpec(SERVERS, spec(List.of("b"), "1"));
+        ClusterSpec after = clusterSpec(1, SERVERS, spec(List.of("a"), "1"));
         plan(view(4, before, "a", "b"), before);
         Plan plan = plan(view(5, after, "a", "b"), after);
         says("b", 4);
@@ -176,8 +176,8 @@ class ReleaseGateTest {
 
     @Test
     void aDatumFromAnotherGroupOrSystemIsTheSameDatum() {
-        Catalog before =
-                catalog(
+        ClusterSpec before =
+                clusterSpec(
                         SERVERS,
                         Given.named(
                                 spec(
@@ -185,7 +185,7 @@ class ReleaseGateTest {
                                         List.of("b"),
                                         List.of(Given.group("pair", "1", "2"))),
                                 "old"));
-        Catalog after = catalog(1, SERVERS, spec(List.of("a"), "1"));
+        ClusterSpec after = clusterSpec(1, SERVERS, spec(List.of("a"), "1"));
         plan(view(4, before, "a", "b"), before);
         Plan plan = plan(view(5, after, "a", "b"), after);
         says("b", 4);
@@ -195,22 +195,23 @@ class ReleaseGateTest {
 
     @Test
     void aReplicatedGroupWaitsForNoServer() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         SERVERS,
                         spec(SystemSpec.Kind.REPLICATE, List.of("a", "b"), List.of(group("1"))));
 
-        assertThat(awaited(plan(view(5, catalog, "a", "b"), catalog))).isEmpty();
+        assertThat(awaited(plan(view(5, clusterSpec, "a", "b"), clusterSpec))).isEmpty();
     }
 
     @Test
     void aSingletonWaitsLikeAShardedGroup() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         SERVERS,
                         spec(SystemSpec.Kind.SINGLETON, List.of("a", "b"), List.of(group("1"))));
 
-        assertThat(awaited(plan(view(5, catalog, "a", "b"), catalog))).containsExactly(id("b"));
+        assertThat(awaited(plan(view(5, clusterSpec, "a", "b"), clusterSpec)))
+                .containsExactly(id("b"));
     }
 
     @Test

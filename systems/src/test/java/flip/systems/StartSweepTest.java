@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.documented;
 import static flip.systems.Given.server;
 import static flip.systems.Given.spec;
@@ -12,7 +12,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.SystemSpec;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class StartSweepTest {
     @Test
     void theSweepEndsWhenAllDataThatMayBeLeftAreReleased() {
-        Stage stage = new Stage("flip", Rules.ALL, documented());
+        ReconcilerFixture stage = new ReconcilerFixture("flip", Rules.ALL, documented());
 
         assertThat(stage.state("192.168.0.1")).isEqualTo(HoldingState.UNKNOWN);
         assertThat(stage.reconcile()).containsExactly("down 192.168.0.1", "down 192.168.0.2");
@@ -38,7 +38,7 @@ class StartSweepTest {
 
     @Test
     void anArbiterHasNothingToSweep() {
-        Stage stage = new Stage("flip2", Rules.ALL, documented());
+        ReconcilerFixture stage = new ReconcilerFixture("flip2", Rules.ALL, documented());
 
         assertThat(stage.reconciler.wakeAt()).isEqualTo(stage.now());
         assertThat(stage.reconcile()).containsExactly("release");
@@ -46,8 +46,8 @@ class StartSweepTest {
 
     @Test
     void aFailedDownIsTriedUntilItSucceedsAndReportedInOneLine() {
-        Catalog one = catalog(List.of(server("a")), spec(List.of("a"), "1"));
-        Stage stage = new Stage("a", Rules.ALL, one);
+        ClusterSpec one = clusterSpec(List.of(server("a")), spec(List.of("a"), "1"));
+        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, one);
         stage.reconcile();
 
         for (int failures = 1; failures <= 10; failures++) {
@@ -73,8 +73,9 @@ class StartSweepTest {
     /** For instance, an address on an interface that is gone. */
     @Test
     void aServerServesOtherDataAlthoughItCannotReleaseOneOfItsFormerLife() {
-        Catalog two = catalog(List.of(server("a"), server("b")), spec(List.of("a", "b"), "1", "2"));
-        Stage stage = new Stage("a", Rules.ALL, two);
+        ClusterSpec two =
+                clusterSpec(List.of(server("a"), server("b")), spec(List.of("a", "b"), "1", "2"));
+        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, two);
         stage.reconcile();
         stage.releases("2");
         assertThat(stage.failsToRelease("1")).isEmpty();
@@ -94,9 +95,10 @@ class StartSweepTest {
 
     @Test
     void noMoreDownsRunAtATimeThanConfigured() {
-        Catalog many =
-                catalog(List.of(server("a")), Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
-        Stage stage = new Stage("a", Rules.ALL, many);
+        ClusterSpec many =
+                clusterSpec(
+                        List.of(server("a")), Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
+        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, many);
 
         assertThat(stage.reconcile()).containsExactly("down 1", "down 2");
         assertThat(stage.releases("1")).containsExactly("down 3");
@@ -106,7 +108,7 @@ class StartSweepTest {
 
     @Test
     void aDatumThatEitherToolMayHaveAcquiredIsReleasedByBoth() {
-        Catalog agreed = catalog(List.of(server("a")), spec(List.of("a"), "1", "2"));
+        ClusterSpec agreed = clusterSpec(List.of(server("a")), spec(List.of("a"), "1", "2"));
         DataGroup moved =
                 new DataGroup(
                         "1",
@@ -114,15 +116,15 @@ class StartSweepTest {
                                 new Datum(
                                         "1", "{\"interface\":\"eth1\"}", ImmutableSortedMap.of())),
                         ImmutableList.of());
-        Catalog file =
-                catalog(
+        ClusterSpec file =
+                clusterSpec(
                         1,
                         List.of(server("a")),
                         spec(
                                 SystemSpec.Kind.SHARD,
                                 List.of("a"),
                                 List.of(moved, Given.group("2"), Given.group("3"))));
-        Stage stage = new Stage("a", Rules.ALL, file, agreed);
+        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, file, agreed);
 
         assertThat(stage.reconcile()).containsExactly("down 1", "down 2", "down 3");
         stage.releases("2");
@@ -134,8 +136,8 @@ class StartSweepTest {
 
     @Test
     void nothingIsAcquiredOrSettledBeforeTheSweepIsOver() {
-        Catalog one = catalog(List.of(server("a")), spec(List.of("a"), "1", "2"));
-        Stage stage = new Stage("a", Rules.ALL, one);
+        ClusterSpec one = clusterSpec(List.of(server("a")), spec(List.of("a"), "1", "2"));
+        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, one);
         stage.reconcile();
         stage.releases("1");
         stage.startsIncarnation(1);

@@ -1,32 +1,32 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.documented;
 import static flip.systems.Given.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Start sweep after a crash during a change of the configuration. */
 class SweepAfterChangeTest {
-    private static final Catalog WITHOUT_FLIP1 =
-            catalog(
+    private static final ClusterSpec WITHOUT_FLIP1 =
+            clusterSpec(
                     1,
                     documented().configuration().roster().servers(),
                     spec(List.of("flip"), "192.168.0.1", "192.168.0.2"));
 
-    private static Catalog read(String text) {
+    private static ClusterSpec read(String text) {
         return text.equals("configuration 1") ? WITHOUT_FLIP1 : documented();
     }
 
     @Test
     void dataOfTheFormerConfigurationAreReleasedBeforeOthersAcquireThem() {
-        Neighborhood all = new Neighborhood(documented(), SweepAfterChangeTest::read);
-        Neighborhood.House flip1 = all.house("flip1");
+        NodeCluster all = new NodeCluster(documented(), SweepAfterChangeTest::read);
+        NodeCluster.TestNode flip1 = all.testNode("flip1");
         all.allStart();
         all.until(() -> all.table().contains("192.168.0.1 flip1"));
         all.passes(Duration.ofSeconds(5));

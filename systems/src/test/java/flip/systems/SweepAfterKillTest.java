@@ -1,6 +1,6 @@
 package flip.systems;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.documented;
 import static flip.systems.Given.group;
 import static flip.systems.Given.spec;
@@ -16,7 +16,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.SystemSpec;
@@ -35,10 +35,10 @@ class SweepAfterKillTest {
     private static final RunOutcome HANGS =
             new RunOutcome.Failed(Duration.ofSeconds(10), "time-out");
 
-    private final Map<String, Catalog> catalogs = new TreeMap<>();
+    private final Map<String, ClusterSpec> clusterSpecs = new TreeMap<>();
 
-    private Catalog read(String text) {
-        return Optional.ofNullable(catalogs.get(text))
+    private ClusterSpec read(String text) {
+        return Optional.ofNullable(clusterSpecs.get(text))
                 .orElseThrow(() -> new IllegalArgumentException("no configuration: " + text));
     }
 
@@ -46,17 +46,17 @@ class SweepAfterKillTest {
      * Makes a version of a system on one of three servers. Each datum may have its own
      * configuration.
      */
-    private Catalog version(long number, String... data) {
-        Catalog catalog =
-                catalog(
+    private ClusterSpec version(long number, String... data) {
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         number,
                         documented().configuration().roster().servers(),
                         spec(
                                 SystemSpec.Kind.SHARD,
                                 List.of("flip"),
                                 List.of(data).stream().map(SweepAfterKillTest::made).toList()));
-        catalogs.put(catalog.configuration().text(), catalog);
-        return catalog;
+        clusterSpecs.put(clusterSpec.configuration().text(), clusterSpec);
+        return clusterSpec;
     }
 
     private static DataGroup made(String datum) {
@@ -73,8 +73,8 @@ class SweepAfterKillTest {
                         ImmutableList.of());
     }
 
-    private static List<String> released(Neighborhood.House house, int since) {
-        return house.runs.stream()
+    private static List<String> released(NodeCluster.TestNode testNode, int since) {
+        return testNode.runs.stream()
                 .skip(since)
                 .filter(run -> run.verb() == Verb.DOWN)
                 .map(run -> run.datum() + run.configJson())
@@ -85,8 +85,8 @@ class SweepAfterKillTest {
 
     @Test
     void onlyItsOwnDataAreSwept() {
-        Neighborhood all = new Neighborhood(documented(), this::read);
-        Neighborhood.House flip1 = all.house("flip1");
+        NodeCluster all = new NodeCluster(documented(), this::read);
+        NodeCluster.TestNode flip1 = all.testNode("flip1");
         all.allStart();
         all.until(() -> all.table().contains("192.168.0.1 flip1"));
         all.passes(Duration.ofSeconds(5));
@@ -101,15 +101,15 @@ class SweepAfterKillTest {
 
     @Test
     void dataThatWereHandedOverAreNotSwept() {
-        Neighborhood all = new Neighborhood(documented(), this::read);
-        Neighborhood.House flip1 = all.house("flip1");
+        NodeCluster all = new NodeCluster(documented(), this::read);
+        NodeCluster.TestNode flip1 = all.testNode("flip1");
         all.allStart();
         all.until(() -> all.table().contains("192.168.0.1 flip1"));
         all.passes(Duration.ofSeconds(5));
-        all.house("flip").step(new Event.Leave());
+        all.testNode("flip").step(new Event.Leave());
         all.until(() -> all.table().equals(List.of("192.168.0.1 flip1", "192.168.0.2 flip1")));
         all.passes(Duration.ofSeconds(5));
-        all.house("flip").starts(documented(), this::read, Rules.ALL);
+        all.testNode("flip").starts(documented(), this::read, Rules.ALL);
         all.until(() -> all.table().equals(List.of("192.168.0.1 flip1", "192.168.0.2 flip")));
         all.passes(Duration.ofSeconds(1));
         int before = flip1.runs.size();
@@ -123,8 +123,8 @@ class SweepAfterKillTest {
 
     @Test
     void aServerThatLeftHasNothingToSweep() {
-        Neighborhood all = new Neighborhood(documented(), this::read);
-        Neighborhood.House flip1 = all.house("flip1");
+        NodeCluster all = new NodeCluster(documented(), this::read);
+        NodeCluster.TestNode flip1 = all.testNode("flip1");
         all.allStart();
         all.until(() -> all.table().contains("192.168.0.1 flip1"));
         all.passes(Duration.ofSeconds(5));
@@ -140,9 +140,9 @@ class SweepAfterKillTest {
 
     @Test
     void dataThatHungAreSweptWithTheToolThatAcquiredThem() {
-        Catalog first = version(0, "1/eth0");
-        Neighborhood all = new Neighborhood(first, this::read);
-        Neighborhood.House flip = all.house("flip");
+        ClusterSpec first = version(0, "1/eth0");
+        NodeCluster all = new NodeCluster(first, this::read);
+        NodeCluster.TestNode flip = all.testNode("flip");
         List.of("1", "2", "3").forEach(datum -> flip.runOutcomes.put("down " + datum, HANGS));
         all.allStart();
         flip.runOutcomes.remove("down 1");
@@ -152,7 +152,7 @@ class SweepAfterKillTest {
         all.until(() -> all.table().equals(List.of("1 flip", "2 flip")));
         flip.proposes(version(2, "3/eth2").configuration().text());
         all.until(() -> all.table().equals(List.of("1 flip", "2 flip", "3 flip")));
-        Catalog last = version(3, "4/eth3");
+        ClusterSpec last = version(3, "4/eth3");
         flip.proposes(last.configuration().text());
         all.until(() -> all.table().contains("4 flip"));
 
@@ -167,12 +167,12 @@ class SweepAfterKillTest {
 
     @Test
     void anAddressThatHangsOnItsOldInterfaceIsSweptThere() {
-        Neighborhood all = new Neighborhood(version(0, "1/eth0"), this::read);
-        Neighborhood.House flip = all.house("flip");
+        NodeCluster all = new NodeCluster(version(0, "1/eth0"), this::read);
+        NodeCluster.TestNode flip = all.testNode("flip");
         all.allStart();
         all.until(() -> all.table().equals(List.of("1 flip")));
         flip.runOutcomes.put("down 1", HANGS);
-        Catalog moved = version(1, "1/eth1");
+        ClusterSpec moved = version(1, "1/eth1");
         flip.proposes(moved.configuration().text());
         all.passes(Duration.ofSeconds(30));
 
@@ -189,8 +189,8 @@ class SweepAfterKillTest {
     @Test
     void manyRemovalsThatHangStayWithinWhatAStateRemembers() {
         String[] data = IntStream.range(10, 30).mapToObj(it -> it + "/eth0").toArray(String[]::new);
-        Neighborhood all = new Neighborhood(version(0, data), this::read);
-        Neighborhood.House flip = all.house("flip");
+        NodeCluster all = new NodeCluster(version(0, data), this::read);
+        NodeCluster.TestNode flip = all.testNode("flip");
         all.allStart();
         all.until(() -> all.table().size() == data.length);
 
@@ -209,8 +209,8 @@ class SweepAfterKillTest {
 
     @Test
     void nothingIsAcquiredUnderMoreConfigurationsThanAStateRemembers() {
-        Neighborhood all = new Neighborhood(version(0, "0/eth0"), this::read);
-        Neighborhood.House flip = all.house("flip");
+        NodeCluster all = new NodeCluster(version(0, "0/eth0"), this::read);
+        NodeCluster.TestNode flip = all.testNode("flip");
         all.allStart();
         all.until(() -> all.table().equals(List.of("0 flip")));
         for (int number = 1; number < Holdings.MAX_FORMER_CONFIGS; number++) {

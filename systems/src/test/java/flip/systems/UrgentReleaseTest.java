@@ -1,7 +1,7 @@
 package flip.systems;
 
 import static flip.systems.Given.at;
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.driven;
 import static flip.systems.Given.server;
 import static flip.systems.Given.spec;
@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.Rules;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Server;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -26,26 +26,27 @@ import org.junit.jupiter.api.Test;
 class UrgentReleaseTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
     private static final SystemSpec FREEZING = spec(List.of("a", "b"), "1", "2");
-    private static final Catalog FROZEN = catalog(SERVERS, FREEZING);
-    private static final Catalog STOPPING = catalog(SERVERS, stopping(FREEZING));
-    private static final Catalog DRIVEN = catalog(SERVERS, driven(stopping(FREEZING), "fake"));
+    private static final ClusterSpec FROZEN = clusterSpec(SERVERS, FREEZING);
+    private static final ClusterSpec STOPPING = clusterSpec(SERVERS, stopping(FREEZING));
+    private static final ClusterSpec DRIVEN =
+            clusterSpec(SERVERS, driven(stopping(FREEZING), "fake"));
     private static final Duration GUARD = Given.TIMING.guard();
 
     /**
      * Server a holds 1, and the view gives it to another server. The lease ends after one and a
      * half guards.
      */
-    private static Stage releasing(Catalog catalog) {
-        Stage stage = holding(catalog);
+    private static ReconcilerFixture releasing(ClusterSpec clusterSpec) {
+        ReconcilerFixture stage = holding(clusterSpec);
         stage.leasedUntil(stage.now().plus(GUARD).plus(GUARD.dividedBy(2)));
-        stage.installs(view(2, catalog, "b", "c"), catalog);
+        stage.installs(view(2, clusterSpec, "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).contains("down 1");
         return stage;
     }
 
     @Test
     void aDownThatFailedUnderALeaseIsTriedAgainWhenThatEnds() {
-        Stage stage = releasing(STOPPING);
+        ReconcilerFixture stage = releasing(STOPPING);
         assertThat(stage.failsToRelease("1")).isEmpty();
         stage.passes(GUARD);
         assertThat(stage.reconcile()).isEmpty();
@@ -62,7 +63,7 @@ class UrgentReleaseTest {
 
     @Test
     void everyEndOfALeaseMakesReleasesUrgentAgain() {
-        Stage stage = releasing(STOPPING);
+        ReconcilerFixture stage = releasing(STOPPING);
         stage.failsToRelease("1");
         stage.leasedUntil(stage.now());
         assertThat(stage.reconcile()).containsExactly("down 1");
@@ -76,7 +77,7 @@ class UrgentReleaseTest {
 
     @Test
     void aDriverMustAnswerWithinHalfOfTheGuardAfterTheLease() {
-        Stage stage = releasing(DRIVEN);
+        ReconcilerFixture stage = releasing(DRIVEN);
         stage.leasedUntil(stage.now());
 
         assertThat(stage.reconcile()).containsExactly("hurry 1");
@@ -87,7 +88,7 @@ class UrgentReleaseTest {
     /** If the script were ended half-way, the next run would have to begin again. */
     @Test
     void aRunningScriptGoesOnAndIsRetriedAtOnceIfItFails() {
-        Stage stage = releasing(STOPPING);
+        ReconcilerFixture stage = releasing(STOPPING);
         stage.leasedUntil(stage.now());
 
         assertThat(stage.reconcile()).isEmpty();
@@ -100,7 +101,7 @@ class UrgentReleaseTest {
 
     @Test
     void anUrgentReleaseIsNotMarkedAgain() {
-        Stage stage = holding(DRIVEN);
+        ReconcilerFixture stage = holding(DRIVEN);
         stage.leasedUntil(Moment.NEVER);
         assertThat(stage.reconcile()).containsExactly("down 1");
 
@@ -110,7 +111,7 @@ class UrgentReleaseTest {
 
     @Test
     void underFreezeNoReleaseIsUrgent() {
-        Stage stage = releasing(FROZEN);
+        ReconcilerFixture stage = releasing(FROZEN);
         stage.failsToRelease("1");
         stage.leasedUntil(stage.now());
 
@@ -119,7 +120,7 @@ class UrgentReleaseTest {
 
     @Test
     void aStartSweepIsNotUrgent() {
-        Stage stage = new Stage("a", Rules.ALL, STOPPING);
+        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, STOPPING);
         assertThat(stage.reconcile()).contains("down 1");
         stage.installs(view(1, STOPPING, "b", "c"), STOPPING);
 
@@ -129,8 +130,8 @@ class UrgentReleaseTest {
     /** The run began under another configuration, by which its end was not urgent. */
     @Test
     void anAliveHasTheGraceOfTheConfigurationThatIsInForceWhenItIsEnded() {
-        Stage stage = acquiring(FROZEN);
-        Catalog stops = catalog(1, SERVERS, stopping(FREEZING));
+        ReconcilerFixture stage = acquiring(FROZEN);
+        ClusterSpec stops = clusterSpec(1, SERVERS, stopping(FREEZING));
         stage.installs(view(2, stops, "a", "b", "c"), stops);
         stage.reconcile();
 
@@ -142,19 +143,19 @@ class UrgentReleaseTest {
 
     @Test
     void underFreezeAnAliveHasTheLongestGrace() {
-        Stage stage = acquiring(FROZEN);
+        ReconcilerFixture stage = acquiring(FROZEN);
         stage.leasedUntil(stage.now());
 
         assertThat(stage.reconcile()).containsExactly("cancel 1");
         assertThat(stage.lastLimit).isEqualTo(ActiveRuns.MAX_GRACE);
     }
 
-    private static Stage acquiring(Catalog catalog) {
-        Stage stage = Stage.of("a");
+    private static ReconcilerFixture acquiring(ClusterSpec clusterSpec) {
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
         stage.leasedUntil(at(1000));
-        stage.installs(view(1, catalog, "a", "b", "c"), catalog);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).contains("alive 1");
         return stage;
     }

@@ -1,7 +1,7 @@
 package flip.systems;
 
 import static flip.systems.Given.at;
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.excluding;
 import static flip.systems.Given.id;
 import static flip.systems.Given.server;
@@ -10,7 +10,7 @@ import static flip.systems.Given.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.Exclusion;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.List;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class WantedExclusionsTest {
     private static final int MANY = 5000;
 
-    private final Catalog catalog =
-            catalog(
+    private final ClusterSpec clusterSpec =
+            clusterSpec(
                     List.of(server("a"), server("b")),
                     spec(
                             List.of("a", "b"),
@@ -31,10 +31,12 @@ class WantedExclusionsTest {
                                     .toArray(String[]::new)));
     private final PendingGroups pendingGroups = new PendingGroups(id("a"));
     private final WantedExclusions wanted =
-            new WantedExclusions(new DesiredState(id("a"), catalog), new Holdings(), pendingGroups);
+            new WantedExclusions(
+                    new DesiredState(id("a"), clusterSpec), new Holdings(), pendingGroups);
 
     private Plan plan(Exclusion... exclusions) {
-        return new Plan(catalog, excluding(view(1, catalog, "a", "b"), exclusions), id("a"));
+        return new Plan(
+                clusterSpec, excluding(view(1, clusterSpec, "a", "b"), exclusions), id("a"));
     }
 
     private void fail(PlacedGroup placed) {

@@ -7,7 +7,7 @@ import flip.agent.driver.DriverTimeouts;
 import flip.agent.driver.ResidentProgram;
 import flip.agent.driver.Supervisor;
 import flip.agent.script.ProcessThreads;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.systems.Event;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class AddressWatch implements AutoCloseable {
     private final Supervisor<Protocol> supervisor;
 
     // The fields below are guarded by the supervisor.
-    private final List<ResidentProgram.Order> orders = new ArrayList<>();
+    private final List<ResidentProgram.Directive> orders = new ArrayList<>();
 
     /** Lines that name the watched addresses, by system and datum. */
     private final Map<String, String> watched = new TreeMap<>();
@@ -86,7 +86,7 @@ public final class AddressWatch implements AutoCloseable {
      * @param folders in which the program is looked up
      * @param folder in which it runs
      */
-    public AddressWatch(ScriptFolders folders, Path folder) {
+    public AddressWatch(ScriptResolver folders, Path folder) {
         this(new DriverStarter(NAME, folders, folder)::startUnlocked, POLL_PERIOD, ANSWER_TIMEOUT);
     }
 
@@ -239,7 +239,7 @@ public final class AddressWatch implements AutoCloseable {
 
     private void send(String line) {
         if (ready) {
-            orders.add(new ResidentProgram.Order.Tell(line));
+            orders.add(new ResidentProgram.Directive.Send(line));
         }
     }
 
@@ -264,14 +264,14 @@ public final class AddressWatch implements AutoCloseable {
     /** What the supervisor has to know of the process. */
     private final class Protocol implements ResidentProgram {
         @Override
-        public Need demand() {
-            return wanted ? Need.RUN : Need.NONE;
+        public Demand demand() {
+            return wanted ? Demand.RUN : Demand.NONE;
         }
 
         @Override
         public void onHello(String words, long nowNanos) {
             ready = true;
-            orders.add(new Order.Ready());
+            orders.add(new Directive.Ready());
             trouble.ifPresent(
                     why -> log.info("it is noticed again when another host claims an address"));
             trouble = Optional.empty();
@@ -326,16 +326,16 @@ public final class AddressWatch implements AutoCloseable {
         }
 
         @Override
-        public List<Order> due(long nowNanos, String whyNotReady) {
+        public List<Directive> due(long nowNanos, String whyNotReady) {
             if (nowNanos - lookNanos >= 0) {
                 lookNanos = nowNanos + (ready ? look : IDLE_POLL_PERIOD).toNanos();
                 if (ready && misses++ == MAX_SILENT_POLLS) {
-                    orders.add(new Order.Replace("does not answer", true));
+                    orders.add(new Directive.Replace("does not answer", true));
                 }
                 send("echo");
                 giveUp(nowNanos - answerTimeout.toNanos());
             }
-            List<Order> due = List.copyOf(orders);
+            List<Directive> due = List.copyOf(orders);
             orders.clear();
             return due;
         }

@@ -11,9 +11,9 @@ import com.google.common.collect.Sets;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.WatchedAddresses.Watched;
 import flip.agent.os.Interfaces;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -57,10 +57,10 @@ final class LocalNetwork {
      *
      * @param own address on which this agent listens
      */
-    static LocalNetwork read(Catalog catalog, ServerId self, InetAddress own)
+    static LocalNetwork read(ClusterSpec clusterSpec, ServerId self, InetAddress own)
             throws SocketException {
         ImmutableSetMultimap.Builder<String, InetAddress> here = ImmutableSetMultimap.builder();
-        ImmutableSet<Watched> configured = WatchedAddresses.all(catalog, self);
+        ImmutableSet<Watched> configured = WatchedAddresses.all(clusterSpec, self);
         if (!configured.isEmpty()) {
             for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
                 each.inetAddresses().forEach(it -> here.put(each.getName(), plain(it)));
@@ -191,7 +191,7 @@ final class LocalNetwork {
                 .formatted(
                         each.name(),
                         name,
-                        ShellWords.line(
+                        ShellQuoting.line(
                                 "ip",
                                 "address",
                                 "del",

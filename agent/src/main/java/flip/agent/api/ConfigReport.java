@@ -1,7 +1,7 @@
 package flip.agent.api;
 
 import com.google.gson.JsonObject;
-import flip.systems.catalog.Order;
+import flip.systems.catalog.Constraint;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -23,16 +23,16 @@ public record ConfigReport(
         JsonObject configuration,
         List<String> orders) {
     /** A sentence for each order that lasts. */
-    public static List<String> sentences(List<Order> orders) {
+    public static List<String> sentences(List<Constraint> orders) {
         return orders.stream()
-                .filter(it -> it.kind() != Order.Kind.FAILBACK)
+                .filter(it -> it.kind() != Constraint.Kind.FAILBACK)
                 .map(ConfigReport::sentence)
                 .toList();
     }
 
     /** An order with who gave it, when, until when, and why. */
-    public static String sentence(Order order) {
-        Order.Note note = order.note();
+    public static String sentence(Constraint order) {
+        Constraint.Metadata note = order.note();
         return order.sentence()
                 + " since "
                 + time(note.atMillis())

@@ -1,14 +1,14 @@
 package flip.agent.api;
 
 import com.google.common.collect.Lists;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Fitness;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
-import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Placement;
 import java.util.ArrayList;
@@ -44,24 +44,24 @@ public record Explanation(
      *
      * @throws IllegalArgumentException when there is no such system or datum
      */
-    public static Explanation of(Catalog catalog, View view, String system, String datum) {
-        SystemSpec spec = system(catalog, system);
+    public static Explanation of(ClusterSpec clusterSpec, View view, String system, String datum) {
+        SystemSpec spec = system(clusterSpec, system);
         DataGroup group = group(spec, datum);
         List<ServerId> owners = Objects.requireNonNull(Placement.of(spec, view).get(group.name()));
-        return new Writer(catalog, view, spec, group, Placement.candidates(spec, group), owners)
+        return new Writer(clusterSpec, view, spec, group, Placement.candidates(spec, group), owners)
                 .explanation(datum);
     }
 
     /** Finds a system, or refuses with the names of all. */
-    public static SystemSpec system(Catalog catalog, String name) {
-        return Optional.ofNullable(catalog.systems().get(name))
+    public static SystemSpec system(ClusterSpec clusterSpec, String name) {
+        return Optional.ofNullable(clusterSpec.systems().get(name))
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
                                         "there is no system "
                                                 + name
                                                 + "; the systems are "
-                                                + catalog.systems().keySet()));
+                                                + clusterSpec.systems().keySet()));
     }
 
     /** Finds the group of a datum, or refuses. */
@@ -78,7 +78,7 @@ public record Explanation(
     }
 
     private record Writer(
-            Catalog catalog,
+            ClusterSpec clusterSpec,
             View view,
             SystemSpec spec,
             DataGroup group,
@@ -87,7 +87,7 @@ public record Explanation(
         Explanation explanation(String datum) {
             List<Candidate> servers = new ArrayList<>();
             order.forEach(it -> servers.add(new Candidate(it.value(), role(it), obstacle(it))));
-            catalog.configuration().roster().ids().stream()
+            clusterSpec.configuration().roster().ids().stream()
                     .filter(it -> !order.contains(it))
                     .forEach(
                             it ->
@@ -123,7 +123,7 @@ public record Explanation(
         }
 
         private ServerId home() {
-            return group.dealt().isEmpty() ? order.get(0) : group.dealt().get(0);
+            return group.preferenceList().isEmpty() ? order.get(0) : group.preferenceList().get(0);
         }
 
         private String obstacle(ServerId server) {
@@ -132,13 +132,13 @@ public record Explanation(
                         .substring((server + " is ").length());
             }
             String detail =
-                    view.remarks().stream()
+                    view.serverConditions().stream()
                             .filter(
                                     it ->
                                             it.server().equals(server)
                                                     && it.system().equals(spec.name()))
                             .filter(it -> it.fitness() != Fitness.FIT)
-                            .map(Remark::reason)
+                            .map(ServerCondition::reason)
                             .findFirst()
                             .map(it -> ": " + it)
                             .orElse("");
@@ -159,8 +159,8 @@ public record Explanation(
             if (!owners.contains(first)) {
                 return "it stands in for " + first + ", which is " + obstacle(first);
             }
-            return group.orders().stream()
-                    .filter(it -> it.kind() == Order.Kind.MOVE)
+            return group.constraints().stream()
+                    .filter(it -> it.kind() == Constraint.Kind.MOVE)
                     .map(ConfigReport::sentence)
                     .findFirst()
                     .orElse(
@@ -171,7 +171,7 @@ public record Explanation(
 
         private List<String> wouldMove() {
             List<String> lines = new ArrayList<>();
-            if (catalog.revision().isPaused()) {
+            if (clusterSpec.revision().isPaused()) {
                 lines.add("nowhere before `flip resume`: flip is paused");
             }
             for (ServerId server : order) {
@@ -187,7 +187,7 @@ public record Explanation(
                         "to its home "
                                 + home()
                                 + " after `"
-                                + ShellWords.flip("failback", spec.name(), group.name())
+                                + ShellQuoting.flip("failback", spec.name(), group.name())
                                 + "`");
             }
             return lines;
@@ -195,7 +195,7 @@ public record Explanation(
 
         private String afterLoss(ServerId owner) {
             List<String> next =
-                    PlanPreview.answer(catalog, view, List.of(owner.value()), List.of())
+                    PlanPreview.answer(clusterSpec, view, List.of(owner.value()), List.of())
                             .owners(spec.name(), group.data().get(0).id());
             return next.isEmpty()
                     ? "to no server if " + owner + " fails"
@@ -203,15 +203,15 @@ public record Explanation(
         }
 
         private String condition(ServerId server) {
-            Optional<Order> bar = group.blockingConstraint(server);
+            Optional<Constraint> bar = group.blockingConstraint(server);
             if (bar.isPresent()) {
-                String verb = bar.get().kind() == Order.Kind.DRAIN ? "undrain" : "unban";
+                String verb = bar.get().kind() == Constraint.Kind.DRAIN ? "undrain" : "unban";
                 return "after `"
-                        + ShellWords.flip(
+                        + ShellQuoting.flip(
                                 verb, server.value(), bar.get().system(), bar.get().group())
                         + "`";
             }
-            String failback = "`" + ShellWords.flip("failback", spec.name()) + "`";
+            String failback = "`" + ShellQuoting.flip("failback", spec.name()) + "`";
             String wait =
                     spec.supervision().failback().isZero()
                             ? ""

@@ -10,7 +10,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Placement;
@@ -58,10 +58,10 @@ public final class PlanPreview {
     }
 
     /** Makes a view of this configuration in which every server is up. */
-    public static View allUp(Catalog catalog) {
+    public static View allUp(ClusterSpec clusterSpec) {
         ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
                 ImmutableSortedMap.naturalOrder();
-        for (Server server : catalog.configuration().roster().servers()) {
+        for (Server server : clusterSpec.configuration().roster().servers()) {
             serverStates.put(
                     server.id(),
                     new ServerState(new Incarnation(1, 1), ServerState.State.UP, server.voter()));
@@ -70,9 +70,9 @@ public final class PlanPreview {
                 1,
                 1,
                 1,
-                catalog.configuration().configVersion(),
+                clusterSpec.configuration().configVersion(),
                 Duration.ZERO,
-                catalog.configuration().quorum(),
+                clusterSpec.configuration().quorum(),
                 serverStates.buildOrThrow(),
                 ImmutableSortedSet.of());
     }
@@ -82,10 +82,11 @@ public final class PlanPreview {
      *
      * @throws IllegalArgumentException when an id is no server's; the message lists the servers
      */
-    public static Answer answer(Catalog catalog, View view, List<String> down, List<String> up) {
+    public static Answer answer(
+            ClusterSpec clusterSpec, View view, List<String> down, List<String> up) {
         TreeMap<ServerId, ServerState> serverStates = new TreeMap<>(view.serverStates());
-        down.forEach(id -> set(serverStates, catalog, id, ServerState.State.DOWN));
-        up.forEach(id -> set(serverStates, catalog, id, ServerState.State.UP));
+        down.forEach(id -> set(serverStates, clusterSpec, id, ServerState.State.DOWN));
+        up.forEach(id -> set(serverStates, clusterSpec, id, ServerState.State.UP));
         View changed =
                 new View(
                         view.clusterId(),
@@ -97,7 +98,7 @@ public final class PlanPreview {
                         ImmutableSortedMap.copyOf(serverStates),
                         view.exclusions());
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, changed);
             SortedMap<String, List<String>> data = new TreeMap<>();
             for (DataGroup group : spec.groups()) {
@@ -114,14 +115,14 @@ public final class PlanPreview {
 
     private static void set(
             Map<ServerId, ServerState> serverStates,
-            Catalog catalog,
+            ClusterSpec clusterSpec,
             String id,
             ServerState.State state) {
         Server server =
-                catalog.configuration().roster().servers().stream()
+                clusterSpec.configuration().roster().servers().stream()
                         .filter(known -> known.id().value().equals(id))
                         .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException(unknown(catalog, id)));
+                        .orElseThrow(() -> new IllegalArgumentException(unknown(clusterSpec, id)));
         ServerState before = serverStates.get(server.id());
         serverStates.put(
                 server.id(),
@@ -130,9 +131,9 @@ public final class PlanPreview {
                         : new ServerState(before.incarnation(), state, before.voter()));
     }
 
-    private static String unknown(Catalog catalog, String id) {
+    private static String unknown(ClusterSpec clusterSpec, String id) {
         String known =
-                catalog.configuration().roster().ids().stream()
+                clusterSpec.configuration().roster().ids().stream()
                         .map(ServerId::value)
                         .collect(Collectors.joining(", "));
         return "there is no server " + id + "; the servers are " + known;

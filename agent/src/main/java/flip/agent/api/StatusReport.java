@@ -204,7 +204,7 @@ public record StatusReport(
 
     /** The text that is sent. */
     public String toJson() {
-        return Answers.write(this);
+        return ApiJson.write(this);
     }
 
     /**
@@ -213,7 +213,7 @@ public record StatusReport(
      * @throws com.google.gson.JsonParseException when the text is something else
      */
     public static StatusReport fromJson(String json) {
-        StatusReport report = Answers.read(json, StatusReport.class);
+        StatusReport report = ApiJson.read(json, StatusReport.class);
         if (report.quorum() == null || report.servers() == null || report.layers() == null) {
             throw new com.google.gson.JsonParseException("not a status");
         }

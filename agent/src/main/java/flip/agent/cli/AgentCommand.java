@@ -23,11 +23,11 @@ import picocli.CommandLine.Mixin;
         },
         footer = {"  flip agent", "  flip agent --config web.json --name web1"})
 final class AgentCommand implements Callable<Integer> {
-    private final Commands.Agents agents;
+    private final Commands.AgentRunner agents;
 
     @Mixin private ServerOptions server = new ServerOptions();
 
-    AgentCommand(Commands.Agents agents) {
+    AgentCommand(Commands.AgentRunner agents) {
         this.agents = agents;
     }
 

@@ -2,7 +2,7 @@ package flip.agent.cli;
 
 import static java.util.Comparator.comparingInt;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.PrintableWriter;
 import flip.agent.cli.common.TextColors;
@@ -10,7 +10,7 @@ import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
 import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
-import flip.agent.cli.orders.OrderCommands;
+import flip.agent.cli.orders.ConstraintCommands;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.TextSanitizer;
 import java.io.PrintStream;
@@ -56,13 +56,13 @@ public final class Commands implements Runnable {
 
     /** Starts an agent. The commands do not know how. */
     @FunctionalInterface
-    public interface Agents {
+    public interface AgentRunner {
         /** Runs an agent to its end, and returns the exit code. */
         int run(Path config, Optional<String> id);
     }
 
     /** Runs one command on the standard streams, and returns the exit code. */
-    public static int run(String[] arguments, Agents agents) {
+    public static int run(String[] arguments, AgentRunner agents) {
         return run(arguments, agents, printable(System.out), printable(System.err));
     }
 
@@ -77,7 +77,8 @@ public final class Commands implements Runnable {
     }
 
     /** Runs one command on the given streams, and returns the exit code. */
-    public static int run(String[] arguments, Agents agents, PrintWriter out, PrintWriter err) {
+    public static int run(
+            String[] arguments, AgentRunner agents, PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(new Commands());
         List<Object> commands = new ArrayList<>();
         Collections.addAll(
@@ -89,7 +90,7 @@ public final class Commands implements Runnable {
                 new PlanCommand());
         // Monitoring asks for the status again and again, and each command takes time to set up.
         if (arguments.length == 0 || !List.of("status", "release").contains(arguments[0])) {
-            commands.addAll(OrderCommands.all(System.in));
+            commands.addAll(ConstraintCommands.all(System.in));
         }
         Collections.addAll(
                 commands,
@@ -158,7 +159,7 @@ public final class Commands implements Runnable {
     }
 
     private static int failed(Exception failure, PrintWriter err) {
-        if (failure instanceof CommandFailed told) {
+        if (failure instanceof CliException told) {
             String.valueOf(told.getMessage()).lines().forEach(line -> err.println("flip: " + line));
             err.flush();
             return told.exitCode();

@@ -1,7 +1,7 @@
 package flip.agent.cli;
 
 import flip.agent.cli.common.AdminClient;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.dump.PrivateFile;
 import java.io.IOException;
@@ -45,19 +45,19 @@ final class DumpCommand implements Callable<Integer> {
     @Mixin private AdminClient client = new AdminClient();
 
     @Override
-    public Integer call() throws CommandFailed {
-        AdminClient.Answer answer = client.get("/v1/debug/dump");
+    public Integer call() throws CliException {
+        AdminClient.Response answer = client.get("/v1/debug/dump");
         if (!answer.isOk()) {
-            throw new CommandFailed(ExitCode.FAILED, answer.errorMessage());
+            throw new CliException(ExitCode.FAILED, answer.errorMessage());
         }
         Path file = output.orElseGet(DumpCommand::named);
         try (OutputStream out = PrivateFile.create(file)) {
             answer.writeTo(out);
         } catch (FileAlreadyExistsException e) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED, file + " is there already: name another file with -o");
         } catch (IOException e) {
-            throw new CommandFailed(ExitCode.FAILED, file + " cannot be written: " + e);
+            throw new CliException(ExitCode.FAILED, file + " cannot be written: " + e);
         }
         spec.commandLine().getOut().println(file);
         return 0;

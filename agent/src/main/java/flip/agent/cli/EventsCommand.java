@@ -2,9 +2,9 @@ package flip.agent.cli;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import flip.agent.api.PastEvent;
+import flip.agent.api.EventRecord;
 import flip.agent.cli.common.AdminClient;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.Durations;
 import flip.agent.config.json.Json;
@@ -53,7 +53,7 @@ final class EventsCommand implements Callable<Integer> {
     private long lastId;
 
     @Override
-    public Integer call() throws CommandFailed, InterruptedException {
+    public Integer call() throws CliException, InterruptedException {
         Instant from = from();
         printNew(from);
         boolean answered = true;
@@ -62,7 +62,7 @@ final class EventsCommand implements Callable<Integer> {
             try {
                 printNew(from);
                 answered = true;
-            } catch (CommandFailed e) {
+            } catch (CliException e) {
                 if (answered) { // Once. The agent may be restarting.
                     spec.commandLine().getErr().printf("flip: %s%n", e.getMessage()).flush();
                 }
@@ -72,32 +72,32 @@ final class EventsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Instant from() throws CommandFailed {
+    private Instant from() throws CliException {
         if (since.isEmpty()) {
             return Instant.MIN;
         }
         return Instant.now()
                 .minus(
-                        Durations.of(new Json.Text(SourcePosition.WHOLE, since.get()))
+                        Durations.of(new Json.TextNode(SourcePosition.WHOLE, since.get()))
                                 .orElseThrow(
                                         () ->
-                                                new CommandFailed(
+                                                new CliException(
                                                         ExitCode.USAGE,
                                                         "--since needs a duration of at most 30 days, such as 10min or 1h, not "
                                                                 + since.get())));
     }
 
-    private void printNew(Instant from) throws CommandFailed {
+    private void printNew(Instant from) throws CliException {
         Gson gson = new GsonBuilder().disableHtmlEscaping().create();
         DateTimeFormatter format =
                 DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS")
                         .withZone(ZoneId.systemDefault());
-        PastEvent[] events;
+        EventRecord[] events;
         do {
             events =
                     client.get("/v1/events?after=" + lastId)
-                            .as(text -> gson.fromJson(text, PastEvent[].class));
-            for (PastEvent event : events) {
+                            .as(text -> gson.fromJson(text, EventRecord[].class));
+            for (EventRecord event : events) {
                 lastId = event.id();
                 Instant time = Instant.parse(event.time());
                 if (time.isAfter(from)) {

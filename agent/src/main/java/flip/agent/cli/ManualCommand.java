@@ -1,6 +1,6 @@
 package flip.agent.cli;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.os.FlipVersion;
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class ManualCommand implements Callable<Integer> {
     private Path folder = Path.of("");
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         CommandLine flip = spec.root().commandLine();
         Path completions = folder.resolve("bash-completion/completions");
         try {
@@ -35,7 +35,7 @@ final class ManualCommand implements Callable<Integer> {
             Files.writeString(completions.resolve(flip.getCommandName()), BashCompletion.of(flip));
             writePages(flip, Files.createDirectories(folder.resolve("man/man1")));
         } catch (IOException e) {
-            throw new CommandFailed(ExitCode.FAILED, "the manual cannot be written: " + e);
+            throw new CliException(ExitCode.FAILED, "the manual cannot be written: " + e);
         }
         return 0;
     }

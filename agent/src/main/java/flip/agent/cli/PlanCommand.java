@@ -2,7 +2,7 @@ package flip.agent.cli;
 
 import flip.agent.api.PlanPreview;
 import flip.agent.cli.common.AdminClient;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
@@ -10,7 +10,7 @@ import flip.agent.cli.common.TextColors;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -68,14 +68,14 @@ final class PlanCommand implements Callable<Integer> {
     private boolean json;
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         PrintWriter out = spec.commandLine().getOut();
         PlanPreview.Answer then;
         PlanPreview.Answer now;
         if (config.isPresent()) {
-            Catalog catalog = catalog(config.get());
-            then = answer(catalog, down, up);
-            now = answer(catalog, List.of(), List.of());
+            ClusterSpec clusterSpec = clusterSpec(config.get());
+            then = answer(clusterSpec, down, up);
+            now = answer(clusterSpec, List.of(), List.of());
         } else {
             then = asked(path());
             now = json ? then : asked("/v1/plan");
@@ -135,29 +135,29 @@ final class PlanCommand implements Callable<Integer> {
         return path.toString();
     }
 
-    private PlanPreview.Answer asked(String path) throws CommandFailed {
-        AdminClient.Answer answer = client.get(path);
+    private PlanPreview.Answer asked(String path) throws CliException {
+        AdminClient.Response answer = client.get(path);
         if (!answer.isOk()) {
-            throw new CommandFailed(ExitCode.FAILED, answer.errorMessage());
+            throw new CliException(ExitCode.FAILED, answer.errorMessage());
         }
         return answer.as(PlanPreview.Answer::fromJson);
     }
 
-    private static PlanPreview.Answer answer(Catalog catalog, List<String> down, List<String> up)
-            throws CommandFailed {
+    private static PlanPreview.Answer answer(
+            ClusterSpec clusterSpec, List<String> down, List<String> up) throws CliException {
         try {
-            return PlanPreview.answer(catalog, PlanPreview.allUp(catalog), down, up);
+            return PlanPreview.answer(clusterSpec, PlanPreview.allUp(clusterSpec), down, up);
         } catch (IllegalArgumentException e) {
-            throw new CommandFailed(ExitCode.FAILED, String.valueOf(e.getMessage()));
+            throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()));
         }
     }
 
     /** Reads the cluster's part of a file, whichever server this host is. */
-    static Catalog catalog(Path file) throws CommandFailed {
+    static ClusterSpec clusterSpec(Path file) throws CliException {
         ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Anyone(), false);
         if (readResult instanceof ReadResult.Accepted accepted) {
-            return accepted.settings().catalog();
+            return accepted.settings().clusterSpec();
         }
-        throw new CommandFailed(ExitCode.FAILED, readResult.errors());
+        throw new CliException(ExitCode.FAILED, readResult.errors());
     }
 }

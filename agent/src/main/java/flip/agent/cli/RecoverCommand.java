@@ -3,7 +3,7 @@ package flip.agent.cli;
 import com.google.gson.Gson;
 import flip.agent.api.RecoveryReport;
 import flip.agent.cli.common.AdminClient;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
 import java.io.BufferedReader;
@@ -73,18 +73,18 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws CommandFailed, IOException, InterruptedException {
+    public Integer call() throws CliException, IOException, InterruptedException {
         RecoveryReport before = client.get(PATH).as(RecoveryReport::fromJson);
         words().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
         if (!yes && !isAnswered()) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "these are not the names of the lost voters: nothing was done");
         }
-        AdminClient.Answer said = client.post(PATH, new Gson().toJson(Map.of("lost", lost)));
+        AdminClient.Response said = client.post(PATH, new Gson().toJson(Map.of("lost", lost)));
         if (!said.isTaken()) {
-            throw new CommandFailed(ExitCode.FAILED, "refused: " + said.errorMessage());
+            throw new CliException(ExitCode.FAILED, "refused: " + said.errorMessage());
         }
         await(before);
         return 0;
@@ -108,9 +108,9 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     /** Asks for the names of the lost voters, which nobody types by mistake. */
-    private boolean isAnswered() throws CommandFailed, IOException {
+    private boolean isAnswered() throws CliException, IOException {
         if (!TextColors.isTerminal(0)) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.USAGE,
                     "there is no terminal to ask on: once all of this is done, add --yes");
         }
@@ -126,7 +126,7 @@ final class RecoverCommand implements Callable<Integer> {
         return List.of(line.strip().split("[ ,]+", -1)).equals(lost);
     }
 
-    private void await(RecoveryReport before) throws CommandFailed, InterruptedException {
+    private void await(RecoveryReport before) throws CliException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         long until = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         String told = "";
@@ -138,7 +138,7 @@ final class RecoverCommand implements Callable<Integer> {
                 return;
             }
             if (now.state().equals(RecoveryReport.REFUSED)) {
-                throw new CommandFailed(ExitCode.FAILED, "refused: " + now.detail());
+                throw new CliException(ExitCode.FAILED, "refused: " + now.detail());
             }
             // A countdown is shown once.
             String words = now.detail().replaceAll(" in \\d+ ms$", " soon");
@@ -148,7 +148,7 @@ final class RecoverCommand implements Callable<Integer> {
                 told = words;
             }
             if (System.nanoTime() > until) {
-                throw new CommandFailed(
+                throw new CliException(
                         ExitCode.FAILED,
                         "the cluster is not formed after "
                                 + timeoutSeconds

@@ -3,16 +3,16 @@ package flip.agent.cli;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Joiner;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.disk.DataDir;
-import flip.agent.disk.DataDirRefused;
+import flip.agent.disk.DataDirException;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.os.TextSanitizer;
-import flip.agent.script.OfferedPrograms;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ProgramAllowlist;
+import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptRunner;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ final class ReleaseCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         ReleaseTarget releaseTarget = ReleaseTarget.of(server.config(), server.id(), service);
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
@@ -72,7 +72,7 @@ final class ReleaseCommand implements Callable<Integer> {
         out.flush();
         Optional<DataDir> lock = withoutAgent(releaseTarget.dataDir(), err);
         try {
-            if (releaseTarget.catalog().isEmpty()) {
+            if (releaseTarget.clusterSpec().isEmpty()) {
                 err.println(withoutFile(releaseTarget));
             }
             return release(ReleaseList.of(releaseTarget), out, err) ? 0 : ExitCode.FAILED;
@@ -97,17 +97,17 @@ final class ReleaseCommand implements Callable<Integer> {
      * fails.
      */
     private static Optional<DataDir> withoutAgent(Path dataDir, PrintWriter err)
-            throws CommandFailed {
+            throws CliException {
         try {
             return DataDir.withoutAgents(dataDir);
-        } catch (DataDirRefused e) {
+        } catch (DataDirException e) {
             if (e.isInUse()) {
-                throw new CommandFailed(
+                throw new CliException(
                         ExitCode.FAILED,
                         "nothing is released, because an agent runs here: " + e.getMessage());
             }
             if (e.isForbidden()) {
-                throw new CommandFailed(
+                throw new CliException(
                         ExitCode.FAILED,
                         "nothing is released, because this user may not see whether an agent runs"
                                 + " here: "
@@ -132,12 +132,12 @@ final class ReleaseCommand implements Callable<Integer> {
         }
         boolean all = true;
         ReleaseTarget target = left.releaseTarget();
-        ScriptFolders folders =
-                OfferedPrograms.of(
+        ScriptResolver folders =
+                ProgramAllowlist.of(
                                 target.scriptsDirs(),
-                                target.catalog(),
+                                target.clusterSpec(),
                                 target.dataDir(),
-                                new AgreedCatalogReader(target.self()))
+                                new AgreedSpecReader(target.self()))
                         .folders();
         try (ScriptRunner runner = new ScriptRunner(folders);
                 DriverRegistry drivers =

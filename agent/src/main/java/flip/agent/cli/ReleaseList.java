@@ -1,10 +1,10 @@
 package flip.agent.cli;
 
 import com.google.common.collect.ImmutableList;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.AgreedCatalogReader;
-import flip.agent.disk.DataDirRefused;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.membership.protocol.PersistentState;
@@ -35,32 +35,32 @@ record ReleaseList(
      * The data that the state file names. Without one, flip has acquired nothing here. If it is
      * damaged, these are all data that are configured for the server.
      */
-    static ReleaseList of(ReleaseTarget releaseTarget) throws CommandFailed {
+    static ReleaseList of(ReleaseTarget releaseTarget) throws CliException {
         try {
             Optional<PersistentState> persistentState = stateFile(releaseTarget.dataDir());
             long epoch =
                     persistentState.map(remembered -> remembered.knownView().epoch()).orElse(0L);
             return new ReleaseList(
                     releaseTarget, epoch, swept(releaseTarget, persistentState), Optional.empty());
-        } catch (DataDirRefused | WireException | IllegalArgumentException unknown) {
+        } catch (DataDirException | WireException | IllegalArgumentException unknown) {
             String reason = String.valueOf(unknown.getMessage());
-            if (releaseTarget.catalog().isEmpty()) {
-                throw new CommandFailed(ExitCode.FAILED, releaseTarget.trouble() + "\n" + reason);
+            if (releaseTarget.clusterSpec().isEmpty()) {
+                throw new CliException(ExitCode.FAILED, releaseTarget.trouble() + "\n" + reason);
             }
             return new ReleaseList(
                     releaseTarget,
                     0,
-                    StartSweep.everything(releaseTarget.self(), releaseTarget.catalog().get()),
+                    StartSweep.everything(releaseTarget.self(), releaseTarget.clusterSpec().get()),
                     Optional.of(reason));
         }
     }
 
     private static ImmutableList<ConfiguredDatum> swept(
             ReleaseTarget releaseTarget, Optional<PersistentState> persistentState) {
-        if (releaseTarget.catalog().isEmpty() && persistentState.isEmpty()) {
+        if (releaseTarget.clusterSpec().isEmpty() && persistentState.isEmpty()) {
             throw new IllegalArgumentException("no state file says what may be held here");
         }
-        return StartSweep.of(new AgreedCatalogReader(releaseTarget.self()), persistentState);
+        return StartSweep.of(new AgreedSpecReader(releaseTarget.self()), persistentState);
     }
 
     /**
@@ -76,7 +76,7 @@ record ReleaseList(
                 return persistentState.isPresent() ? asked.map(ServerId::new) : Optional.empty();
             }
             return owner.filter(one -> asked.isEmpty() || one.value().equals(asked.get()));
-        } catch (DataDirRefused | WireException | IllegalArgumentException e) {
+        } catch (DataDirException | WireException | IllegalArgumentException e) {
             return Optional.empty(); // The caller reports what is wrong with the configuration.
         }
     }
@@ -89,7 +89,7 @@ record ReleaseList(
     }
 
     private static Optional<PersistentState> stateFile(Path dataDir)
-            throws DataDirRefused, WireException {
+            throws DataDirException, WireException {
         StateFileContent stateFileContent = StateFile.peek(dataDir);
         if (stateFileContent instanceof StateFileContent.Payload payload) {
             return Optional.of(Wire.decodeState(payload.bytes()));

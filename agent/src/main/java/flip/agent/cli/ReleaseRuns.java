@@ -13,8 +13,8 @@ import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ final class ReleaseRuns implements AutoCloseable {
         Optional<String> failure = Optional.empty();
         for (ConfiguredDatum configuredDatum : variants) {
             Optional<String> reason =
-                    configuredDatum.spec().tool() instanceof Tool.Driver driver
+                    configuredDatum.spec().resourceAgent() instanceof ResourceAgent.Driver driver
                             ? released(configuredDatum, driver)
                             : failure(start(run(configuredDatum), sink).join());
             failure = failure.or(() -> reason);
@@ -102,7 +102,8 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     /** Has a driver release the datum. The driver is started for that, and ends on close. */
-    private Optional<String> released(ConfiguredDatum configuredDatum, Tool.Driver driver) {
+    private Optional<String> released(
+            ConfiguredDatum configuredDatum, ResourceAgent.Driver driver) {
         SystemSpec system = configuredDatum.spec();
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
         drivers.run(
@@ -145,7 +146,7 @@ final class ReleaseRuns implements AutoCloseable {
                         List.of());
         return new ScriptRun(
                 runs.incrementAndGet(),
-                system.tool().name(Verb.DOWN),
+                system.resourceAgent().name(Verb.DOWN),
                 List.of(datum.id(), datum.configJson()),
                 environment,
                 workingDirectory,
@@ -155,7 +156,7 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
-        return run.script().startsWith(Tool.PLUGIN)
+        return run.script().startsWith(ResourceAgent.PLUGIN)
                 ? plugins.get().run(run)
                 : runner.run(run, sink);
     }

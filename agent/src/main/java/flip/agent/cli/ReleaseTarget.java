@@ -1,6 +1,6 @@
 package flip.agent.cli;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.FallbackPaths;
@@ -8,9 +8,9 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
-import flip.agent.script.OfferedPrograms;
+import flip.agent.script.ProgramAllowlist;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param because how the server was found, as a part of a sentence
  * @param dataDir the folder with its state file
  * @param scriptsDirs the folders with its scripts
- * @param catalog the systems of its configuration; empty if that is refused
+ * @param clusterSpec the systems of its configuration; empty if that is refused
  * @param trouble why the configuration is refused; empty if it is not
  */
 record ReleaseTarget(
@@ -30,7 +30,7 @@ record ReleaseTarget(
         Path dataDir,
         ScriptsDirs scriptsDirs,
         Path pluginsDir,
-        Optional<Catalog> catalog,
+        Optional<ClusterSpec> clusterSpec,
         String trouble) {
     private static final String AS_ASKED = "as asked";
     private static final String BY_DATA_DIR = "by its state file";
@@ -43,7 +43,7 @@ record ReleaseTarget(
      * @param service the folder that the service manager keeps for the agent, if it keeps one
      */
     static ReleaseTarget of(Path config, Optional<String> asked, Optional<Path> service)
-            throws CommandFailed {
+            throws CliException {
         ReadResult usual = ConfigurationFile.read(config, LocalIdSource.of(asked), false);
         if (asked.isPresent()) {
             return of(usual, AS_ASKED, asked, service);
@@ -65,7 +65,7 @@ record ReleaseTarget(
 
     private static ReleaseTarget of(
             ReadResult readResult, String because, Optional<String> asked, Optional<Path> service)
-            throws CommandFailed {
+            throws CliException {
         if (readResult instanceof ReadResult.Accepted accepted) {
             Settings settings = accepted.settings();
             return new ReleaseTarget(
@@ -74,7 +74,7 @@ record ReleaseTarget(
                     settings.dataDir(),
                     settings.scriptsDirs(),
                     settings.pluginsDir(),
-                    Optional.of(settings.catalog()),
+                    Optional.of(settings.clusterSpec()),
                     "");
         }
         FallbackPaths fallbackPaths = ((ReadResult.Refused) readResult).fallbackPaths();
@@ -85,12 +85,12 @@ record ReleaseTarget(
                         named.get(),
                         asked.isPresent() ? AS_ASKED : BY_DATA_DIR,
                         dataDir,
-                        OfferedPrograms.notedDirs(dataDir).orElse(fallbackPaths.scriptsDirs()),
+                        ProgramAllowlist.notedDirs(dataDir).orElse(fallbackPaths.scriptsDirs()),
                         fallbackPaths.pluginsDir(),
                         Optional.empty(),
                         readResult.errors());
             }
         }
-        throw new CommandFailed(ExitCode.FAILED, readResult.errors());
+        throw new CliException(ExitCode.FAILED, readResult.errors());
     }
 }

@@ -1,9 +1,9 @@
 package flip.agent.cli;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.AgreedCatalogReader;
-import flip.agent.dump.DumpRefused;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.dump.DumpFormatException;
 import flip.agent.dump.Replay;
 import flip.agent.os.TextSanitizer;
 import java.io.PrintWriter;
@@ -38,12 +38,12 @@ final class ReplayCommand implements Callable<Integer> {
     private boolean messages;
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         PrintWriter out = spec.commandLine().getOut();
         Replay replay =
                 new Replay(
                         file,
-                        AgreedCatalogReader::new,
+                        AgreedSpecReader::new,
                         messages,
                         line -> out.println(TextSanitizer.printable(line)));
         try {
@@ -52,8 +52,8 @@ final class ReplayCommand implements Callable<Integer> {
                 case DIFFERENT -> ExitCode.FAILED;
                 case READ_ONLY -> ExitCode.NOT_COMPARED;
             };
-        } catch (DumpRefused e) {
-            throw new CommandFailed(
+        } catch (DumpFormatException e) {
+            throw new CliException(
                     ExitCode.NOT_COMPARED, TextSanitizer.printable(String.valueOf(e.getMessage())));
         }
     }

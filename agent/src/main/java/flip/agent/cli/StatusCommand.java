@@ -2,7 +2,7 @@ package flip.agent.cli;
 
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
@@ -50,13 +50,13 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin private AdminClient client = new AdminClient();
 
     @Override
-    public Integer call() throws CommandFailed, InterruptedException {
+    public Integer call() throws CliException, InterruptedException {
         TextColors textColors = TextColors.ofOutput();
         while (watch) {
             String text;
             try {
                 text = shown(client.get("/v1/status"), textColors);
-            } catch (CommandFailed e) {
+            } catch (CliException e) {
                 text = "flip: " + e.getMessage() + "\n";
             }
             print((TextColors.isTerminal(1) && !json ? Terminal.CLEAR : "") + text);
@@ -65,7 +65,7 @@ public final class StatusCommand implements Callable<Integer> {
             }
             Thread.sleep(WATCH_PERIOD_MS); // Nothing waits for this thread.
         }
-        AdminClient.Answer answer = client.get("/v1/status");
+        AdminClient.Response answer = client.get("/v1/status");
         print(shown(answer, textColors));
         return switch (answer.as(StatusReport::fromJson).health()) {
             case HEALTHY -> 0;
@@ -74,7 +74,7 @@ public final class StatusCommand implements Callable<Integer> {
         };
     }
 
-    private String shown(AdminClient.Answer answer, TextColors textColors) throws CommandFailed {
+    private String shown(AdminClient.Response answer, TextColors textColors) throws CliException {
         StatusReport report = answer.as(StatusReport::fromJson);
         if (json) {
             return answer.body();

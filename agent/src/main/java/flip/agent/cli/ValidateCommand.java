@@ -3,14 +3,14 @@ package flip.agent.cli;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.Guarantees;
-import flip.agent.config.HostNeeds;
+import flip.agent.config.HostRequirements;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problem;
 import flip.agent.os.Interfaces;
 import flip.agent.plugins.Plugins;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ final class ValidateCommand implements Callable<Integer> {
             }
 
             out.println(file + " can be used");
-            Guarantees.of(accepted.settings().catalog()).sentences().forEach(out::println);
+            Guarantees.of(accepted.settings().clusterSpec()).sentences().forEach(out::println);
             out.flush();
             return 0;
         }
@@ -81,9 +81,10 @@ final class ValidateCommand implements Callable<Integer> {
         if (!Files.isRegularFile(file)) {
             return List.of(); // A pipe cannot be read again, and has no folder of scripts.
         }
-        ScriptFolders folders =
-                new ScriptFolders(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
-        return HostNeeds.of(
+        ScriptResolver folders =
+                new ScriptResolver(
+                        settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
+        return HostRequirements.of(
                 file,
                 settings,
                 (kind, name) ->
@@ -98,7 +99,7 @@ final class ValidateCommand implements Callable<Integer> {
                             case PLUGIN -> Plugins.load(settings.pluginsDir()).whyNotCheck(name);
                             default ->
                                     folders.find(name)
-                                                    instanceof ScriptFolders.Found.Nothing nothing
+                                                    instanceof ScriptResolver.Found.Missing nothing
                                             ? Optional.of(nothing.reason())
                                             : Optional.empty();
                         });

@@ -54,7 +54,7 @@ public final class AddressConfig {
 
     private AddressConfig() {}
 
-    static void check(Json.Members config, Problems problems) {
+    static void check(Json.ObjectNode config, Problems problems) {
         JsonFields.of(config, CONFIG, problems).ifPresent(AddressConfig::checkOptions);
         config.find("interface")
                 .filter(name -> NOT_IN_AN_INTERFACE.matchesAnyOf(name.scalar().orElse("")))
@@ -67,7 +67,7 @@ public final class AddressConfig {
                                         "Write one without quotes, backslashes, asterisks and slashes."));
         Optional<Json> routes = config.find("routes");
         if (routes.isPresent()
-                && !(routes.get() instanceof Json.Text text
+                && !(routes.get() instanceof Json.TextNode text
                         && ROUTES.matcher(text.value()).matches())) {
             problems.error(
                     routes.get().position(),
@@ -79,7 +79,7 @@ public final class AddressConfig {
     }
 
     /** Checks the keys that a system takes from {@code cluster.config}, and that its tools read. */
-    static void checkInherited(Json.Members shared, Json.Members own, Problems problems) {
+    static void checkInherited(Json.ObjectNode shared, Json.ObjectNode own, Problems problems) {
         ImmutableList<Json.Member> read =
                 shared.members().stream()
                         .filter(
@@ -87,7 +87,7 @@ public final class AddressConfig {
                                         CONFIG.known().contains(it.key())
                                                 && own.find(it.key()).isEmpty())
                         .collect(ImmutableList.toImmutableList());
-        check(new Json.Members(shared.position(), read), problems);
+        check(new Json.ObjectNode(shared.position(), read), problems);
     }
 
     private static void checkOptions(JsonFields config) {

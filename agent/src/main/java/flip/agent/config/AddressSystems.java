@@ -17,7 +17,7 @@ import flip.agent.config.json.SourcePosition;
 import flip.agent.os.HostSyntax;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -57,7 +57,7 @@ final class AddressSystems {
             "Write \"driver\": \"ip_driver\" in place of \"alive\" and \"down\". It moves"
                     + " thousands in a few seconds.";
 
-    private final Json.Members root;
+    private final Json.ObjectNode root;
     private final Problems problems;
     private final ImmutableList<ServerEntry> servers;
     private final Multimap<InetAddress, Use> uses = ArrayListMultimap.create();
@@ -87,7 +87,7 @@ final class AddressSystems {
         // An agent would remove its server's own address at the start, and lose its network.
         for (Json.Member server : root.object("servers").members()) {
             server.value()
-                    .as(Json.Members.class)
+                    .as(Json.ObjectNode.class)
                     .flatMap(keys -> keys.find("ip"))
                     .flatMap(Json::scalar)
                     .flatMap(IpAddress::parse)
@@ -100,9 +100,9 @@ final class AddressSystems {
                                                     server.position(),
                                                     ImmutableSet.of())));
         }
-        Json.Members cluster = root.object("cluster");
+        Json.ObjectNode cluster = root.object("cluster");
         for (Json.Member system : cluster.object("system").members()) {
-            if (system.value() instanceof Json.Members spec
+            if (system.value() instanceof Json.ObjectNode spec
                     && spec.find("driver")
                             .or(() -> spec.find("alive"))
                             .flatMap(Json::scalar)
@@ -126,14 +126,14 @@ final class AddressSystems {
         return TOOL.matcher(name).matches();
     }
 
-    private void checkSystem(String system, Json.Members spec, Json.Members shared) {
-        Json.Members own = spec.object("config");
+    private void checkSystem(String system, Json.ObjectNode spec, Json.ObjectNode shared) {
+        Json.ObjectNode own = spec.object("config");
         AddressConfig.check(own, problems);
         AddressConfig.checkInherited(shared, own, problems);
-        Json.Members config = CanonicalJson.merged(shared, own);
-        ImmutableMap.Builder<ServerId, Json.Members> configs = ImmutableMap.builder();
+        Json.ObjectNode config = CanonicalJson.merged(shared, own);
+        ImmutableMap.Builder<ServerId, Json.ObjectNode> configs = ImmutableMap.builder();
         for (ServerEntry server : servers) {
-            Json.Members overrides = server.overrides().object(system);
+            Json.ObjectNode overrides = server.overrides().object(system);
             AddressConfig.check(overrides, problems);
             if (server.systems().contains(system)) {
                 configs.put(server.id(), CanonicalJson.merged(config, overrides));
@@ -158,11 +158,11 @@ final class AddressSystems {
     }
 
     /** Warns of more addresses than scripts release within the guard. Follows {@link #check}. */
-    void checkGuard(Catalog catalog) {
-        Duration guard = catalog.configuration().timing().guard();
+    void checkGuard(ClusterSpec clusterSpec) {
+        Duration guard = clusterSpec.configuration().timing().guard();
         int released = 0;
         for (Scripted each : scripted) {
-            SystemSpec spec = catalog.systems().get(each.system());
+            SystemSpec spec = clusterSpec.systems().get(each.system());
             if (spec == null || spec.policy() != SystemSpec.NoQuorumPolicy.STOP) {
                 continue;
             }
@@ -183,14 +183,14 @@ final class AddressSystems {
      * @param configs config of these data on each server that carries the system
      */
     private void checkData(
-            String system, ImmutableList<Json> data, Map<ServerId, Json.Members> configs) {
+            String system, ImmutableList<Json> data, Map<ServerId, Json.ObjectNode> configs) {
         for (Json datum : data) {
-            if (datum instanceof Json.Text text) {
+            if (datum instanceof Json.TextNode text) {
                 checkDatum(system, text, configs);
-            } else if (datum instanceof Json.Members members) {
-                Json.Members own = members.object("config");
+            } else if (datum instanceof Json.ObjectNode members) {
+                Json.ObjectNode own = members.object("config");
                 AddressConfig.check(own, problems);
-                Map<ServerId, Json.Members> merged =
+                Map<ServerId, Json.ObjectNode> merged =
                         own.members().isEmpty()
                                 ? configs
                                 : ImmutableMap.copyOf(
@@ -199,14 +199,15 @@ final class AddressSystems {
                                                 config -> CanonicalJson.merged(config, own)));
                 checkData(system, members.items("group"), merged);
                 if (members.find("group").isEmpty()
-                        && members.find("id").orElse(members) instanceof Json.Text text) {
+                        && members.find("id").orElse(members) instanceof Json.TextNode text) {
                     checkDatum(system, text, merged);
                 }
             }
         }
     }
 
-    private void checkDatum(String system, Json.Text datum, Map<ServerId, Json.Members> configs) {
+    private void checkDatum(
+            String system, Json.TextNode datum, Map<ServerId, Json.ObjectNode> configs) {
         if (!NameSyntax.fault(datum.value()).isEmpty()) {
             return; // It was reported already.
         }
@@ -230,7 +231,7 @@ final class AddressSystems {
                 datum,
                 address,
                 parts.size() == 2 ? ImmutableSet.of(parts.get(1)) : values(configs, "prefix"));
-        for (Map.Entry<ServerId, Json.Members> config : configs.entrySet()) {
+        for (Map.Entry<ServerId, Json.ObjectNode> config : configs.entrySet()) {
             if (config.getValue().find("interface").isEmpty() && withoutInterface.add(system)) {
                 problems.error(
                         datum.position(),
@@ -249,7 +250,7 @@ final class AddressSystems {
                 new Use(by, datum.position(), links(address, values(configs, "interface"))));
     }
 
-    private void checkPrefix(Json.Text datum, InetAddress address, Set<String> prefixes) {
+    private void checkPrefix(Json.TextNode datum, InetAddress address, Set<String> prefixes) {
         int longest = address instanceof Inet4Address ? 32 : 128;
         for (String prefix : prefixes) {
             if (address instanceof Inet4Address && isOfNetwork(address, prefix)) {
@@ -281,7 +282,7 @@ final class AddressSystems {
         return host == 0 || host == -1 << length;
     }
 
-    private void checkOnlyUse(Json.Text datum, InetAddress address, Use use) {
+    private void checkOnlyUse(Json.TextNode datum, InetAddress address, Use use) {
         for (Use other : uses.get(address)) {
             boolean everywhere = other.links.isEmpty();
             boolean reported = other.by.equals(use.by);
@@ -303,7 +304,7 @@ final class AddressSystems {
     }
 
     /** The kernel ties only IPv6 addresses to their link. */
-    private void warnOfOtherLink(Json.Text datum, Collection<Use> others, Use use) {
+    private void warnOfOtherLink(Json.TextNode datum, Collection<Use> others, Use use) {
         others.stream()
                 .filter(other -> !other.by.equals(use.by))
                 .findFirst()
@@ -334,7 +335,7 @@ final class AddressSystems {
     }
 
     /** Values of a key in these configs. */
-    private static ImmutableSet<String> values(Map<ServerId, Json.Members> configs, String key) {
+    private static ImmutableSet<String> values(Map<ServerId, Json.ObjectNode> configs, String key) {
         return configs.values().stream()
                 .flatMap(config -> config.find(key).stream())
                 .map(value -> value.scalar().orElseGet(value::kind))

@@ -8,7 +8,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.Optional;
@@ -25,8 +25,8 @@ final class ClusterConfigReader {
         return new ServersReader(file).read();
     }
 
-    /** Reads the catalog. Empty when there is an error, which is then in the problems. */
-    Optional<Catalog> catalog(ImmutableList<ServerEntry> servers, ServerId self) {
+    /** Reads the cluster spec. Empty when there is an error, which is then in the problems. */
+    Optional<ClusterSpec> clusterSpec(ImmutableList<ServerEntry> servers, ServerId self) {
         Problems problems = file.problems();
         Optional<Timing> timing = TimingReader.read(file);
         Optional<Long> version = file.whole("version", 0, ClusterConfig.MAX_VERSION);
@@ -58,7 +58,7 @@ final class ClusterConfigReader {
                                             ServerId::compareTo,
                                             ServerEntry::id,
                                             ServerEntry::weight));
-            return Optional.of(new Catalog(configuration, systems, weights, Revision.FIRST));
+            return Optional.of(new ClusterSpec(configuration, systems, weights, Revision.FIRST));
         } catch (IllegalArgumentException e) {
             problems.error(SourcePosition.WHOLE, String.valueOf(e.getMessage()), "");
             return Optional.empty();

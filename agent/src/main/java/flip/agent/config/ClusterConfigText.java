@@ -31,7 +31,7 @@ final class ClusterConfigText {
 
     private ClusterConfigText() {}
 
-    static String of(Json.Members file) {
+    static String of(Json.ObjectNode file) {
         return CanonicalJson.of(known(file, ""));
     }
 
@@ -41,14 +41,14 @@ final class ClusterConfigText {
     }
 
     private static Json known(Json value, String path) {
-        if (value instanceof Json.Items list) {
-            return new Json.Items(
+        if (value instanceof Json.ArrayNode list) {
+            return new Json.ArrayNode(
                     list.position(),
                     list.items().stream()
                             .map(item -> known(item, path + "/*"))
                             .collect(toImmutableList()));
         }
-        if (!(value instanceof Json.Members object)) {
+        if (!(value instanceof Json.ObjectNode object)) {
             return value;
         }
         Optional<ImmutableSortedSet<String>> keys = Optional.ofNullable(KNOWN.get(path));
@@ -60,6 +60,6 @@ final class ClusterConfigText {
                 members.add(new Json.Member(member.key(), member.position(), kept));
             }
         }
-        return new Json.Members(object.position(), members.build());
+        return new Json.ObjectNode(object.position(), members.build());
     }
 }

@@ -87,12 +87,12 @@ public final class ConfigDifferences {
     }
 
     private static void add(String path, Json value, Map<String, String> values) {
-        if (value instanceof Json.Members object) {
+        if (value instanceof Json.ObjectNode object) {
             for (Json.Member member : object.members()) {
                 String key = part(member.key(), "[].\"");
                 add(path.isEmpty() ? key : path + "." + key, member.value(), values);
             }
-        } else if (value instanceof Json.Items list && isSet(path)) {
+        } else if (value instanceof Json.ArrayNode list && isSet(path)) {
             list.items().forEach(item -> addItem(path, item, values));
         } else {
             values.put(path, CanonicalJson.of(value));
@@ -102,7 +102,7 @@ public final class ConfigDifferences {
     /** Quotes a name that has one of these characters. Two values must never get one path. */
     private static String part(String name, String special) {
         return name.isEmpty() || CharMatcher.anyOf(special).matchesAnyOf(name)
-                ? CanonicalJson.of(new Json.Text(SourcePosition.WHOLE, name))
+                ? CanonicalJson.of(new Json.TextNode(SourcePosition.WHOLE, name))
                 : name;
     }
 
@@ -114,7 +114,7 @@ public final class ConfigDifferences {
     private static void addItem(String path, Json item, Map<String, String> values) {
         String here = path + "[" + part(name(item), "[]\"") + "]";
         values.put(here, "");
-        if (item instanceof Json.Members object) {
+        if (item instanceof Json.ObjectNode object) {
             object.members().stream()
                     .filter(member -> !member.key().equals("id"))
                     .forEach(member -> add(here + "." + member.key(), member.value(), values));
@@ -122,7 +122,7 @@ public final class ConfigDifferences {
     }
 
     private static String name(Json item) {
-        return item instanceof Json.Members object
+        return item instanceof Json.ObjectNode object
                 ? object.find("id")
                         .or(() -> object.items("group").stream().findFirst())
                         .map(ConfigDifferences::name)

@@ -114,7 +114,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     ImmutableSortedSet.of("group", "http"));
 
     /** Reports the keys of an object that this version does not know. */
-    void check(Json.Members object, Problems problems) {
+    void check(Json.ObjectNode object, Problems problems) {
         for (Json.Member member : object.members()) {
             String key = member.key();
             if (known.contains(key)) {

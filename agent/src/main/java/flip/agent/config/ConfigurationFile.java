@@ -8,8 +8,8 @@ import flip.agent.config.json.SourcePosition;
 import flip.agent.os.FileAccess;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
-import flip.systems.placement.Draft;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.placement.DocumentDraft;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -42,18 +42,18 @@ public final class ConfigurationFile {
     public static ReadResult read(Path file, LocalIdSource self, boolean strict) {
         try {
             return read(text(file), file, self, strict);
-        } catch (Unreadable e) {
+        } catch (UnreadableFileException e) {
             return refused(file, String.valueOf(e.getMessage()), e.remedy());
         }
     }
 
     /** A file that cannot be read as text. The message says why. */
-    public static final class Unreadable extends Exception {
+    public static final class UnreadableFileException extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final String remedy;
 
-        private Unreadable(String what, String remedy) {
+        private UnreadableFileException(String what, String remedy) {
             super(what);
             this.remedy = remedy;
         }
@@ -64,33 +64,33 @@ public final class ConfigurationFile {
     }
 
     /** The text of a file, without a byte order mark. */
-    public static String text(Path file) throws Unreadable {
+    public static String text(Path file) throws UnreadableFileException {
         if (Files.isDirectory(file)) {
-            throw new Unreadable(
+            throw new UnreadableFileException(
                     "this is a folder, not a file", "Name the file in it, such as flip.json.");
         }
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = ByteStreams.limit(in, MAX_BYTES + 1L).readAllBytes();
             if (bytes.length > MAX_BYTES) {
-                throw new Unreadable(TOO_LARGE, "");
+                throw new UnreadableFileException(TOO_LARGE, "");
             }
             String text =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             return text.startsWith("\ufeff") ? text.substring(1) : text;
         } catch (NoSuchFileException e) {
-            throw new Unreadable(
+            throw new UnreadableFileException(
                     "there is no such file",
                     "Correct its path, or write the file with `flip init`.");
         } catch (AccessDeniedException e) {
-            throw new Unreadable(
+            throw new UnreadableFileException(
                     "user "
                             + System.getProperty("user.name")
                             + " is not permitted to read the file",
                     "Run this as root, or as the user of the agent.");
         } catch (CharacterCodingException e) {
-            throw new Unreadable("the file is not UTF-8 text", "Save it as UTF-8.");
+            throw new UnreadableFileException("the file is not UTF-8 text", "Save it as UTF-8.");
         } catch (IOException e) {
-            throw new Unreadable(
+            throw new UnreadableFileException(
                     "the file cannot be read: " + e.getMessage(),
                     "Correct the cause, or the path.");
         }
@@ -129,21 +129,25 @@ public final class ConfigurationFile {
         ImmutableList<ServerEntry> entries = cluster.servers();
         List<Server> servers = entries.stream().map(ServerEntry::server).toList();
         Optional<ServerId> found = LocalIdReader.read(source, servers, file);
-        // Without an id, the catalog is read for any server, so that all its errors are reported.
+        // Without an id, the cluster spec is read for any server, so that all its errors are
+        // reported.
         ServerId self =
                 found.orElse(servers.isEmpty() ? new ServerId("nobody") : servers.get(0).id());
-        Optional<Catalog> catalog = cluster.catalog(entries, self);
+        Optional<ClusterSpec> clusterSpec = cluster.clusterSpec(entries, self);
         AddressSystems addresses = new AddressSystems(file, entries);
         addresses.check();
-        catalog.ifPresent(addresses::checkGuard);
-        if (problems.hasErrors() || found.isEmpty() || catalog.isEmpty() || own.keys().isEmpty()) {
+        clusterSpec.ifPresent(addresses::checkGuard);
+        if (problems.hasErrors()
+                || found.isEmpty()
+                || clusterSpec.isEmpty()
+                || own.keys().isEmpty()) {
             return Optional.empty();
         }
-        Server here = catalog.get().configuration().roster().find(self).orElseThrow();
-        boolean alone = DefaultPaths.isAlone(catalog.get(), self);
+        Server here = clusterSpec.get().configuration().roster().find(self).orElseThrow();
+        boolean alone = DefaultPaths.isAlone(clusterSpec.get(), self);
         Path usual = DefaultPaths.dataDir(FileAccess.folderOf(path), self, alone);
         Path dataDir = own.dataDir().orElse(usual);
-        HostSafety safety = new HostSafety(file, path);
+        HostSecurityCheck safety = new HostSecurityCheck(file, path);
         safety.checkDataDir(dataDir);
         Path socket =
                 own.adminSocket().orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone));
@@ -162,7 +166,7 @@ public final class ConfigurationFile {
                         own.pluginsDir(),
                         own.bind().orElse(here.host()),
                         socket,
-                        Draft.first(catalog.get()),
+                        DocumentDraft.first(clusterSpec.get()),
                         safety.problems(servers, own.bind())));
     }
 

@@ -47,7 +47,7 @@ final class DataReader {
             SystemSpec.Kind kind,
             Collection<String> carriers,
             Collection<String> servers,
-            Json.Members config,
+            Json.ObjectNode config,
             ScriptConfigs configs) {
         this.problems = problems;
         this.system = system;
@@ -61,11 +61,11 @@ final class DataReader {
     ImmutableList<DataGroup> read(ImmutableList<Json> items) {
         ImmutableList.Builder<DataGroup> groups = ImmutableList.builder();
         for (Json item : items) {
-            if (item instanceof Json.Text text) {
+            if (item instanceof Json.TextNode text) {
                 datum(text.value(), text.position(), config)
                         .flatMap(datum -> single(datum, text.position(), ImmutableList.of()))
                         .ifPresent(groups::add);
-            } else if (item instanceof Json.Members) {
+            } else if (item instanceof Json.ObjectNode) {
                 JsonFields.of(item, ConfigKeys.DATUM, problems)
                         .flatMap(this::dataGroup)
                         .ifPresent(groups::add);
@@ -101,7 +101,7 @@ final class DataReader {
         ImmutableList.Builder<Datum> data = ImmutableList.builder();
         String example = "Write [\"192.168.0.1\", \"192.168.0.2\"].";
         for (Json item : fields.items("group", example)) {
-            if (item instanceof Json.Text text) {
+            if (item instanceof Json.TextNode text) {
                 datum(text.value(), text.position(), shared).ifPresent(data::add);
             } else {
                 JsonFields.of(item, ConfigKeys.GROUP_MEMBER, problems)
@@ -188,14 +188,17 @@ final class DataReader {
         }
         return written.stream()
                 .flatMap(
-                        it -> it instanceof Json.Items list ? list.items().stream() : Stream.of(it))
+                        it ->
+                                it instanceof Json.ArrayNode list
+                                        ? list.items().stream()
+                                        : Stream.of(it))
                 .flatMap(it -> carrier(it).stream())
                 .distinct()
                 .collect(ImmutableList.toImmutableList());
     }
 
     private Optional<ServerId> carrier(Json value) {
-        String name = value.as(Json.Text.class).map(Json.Text::value).orElse("");
+        String name = value.as(Json.TextNode.class).map(Json.TextNode::value).orElse("");
         if (name.isEmpty()) {
             problems.error(
                     value.position(),
@@ -253,7 +256,7 @@ final class DataReader {
 
     /** The config above, unless the datum or group has more. */
     private ScriptConfig within(ScriptConfig above, JsonFields fields) {
-        Json.Members own =
+        Json.ObjectNode own =
                 fields.object("config", "Write an object, such as {\"interface\": \"eth1\"}.");
         return own.members().isEmpty()
                 ? above

@@ -7,7 +7,7 @@ import flip.agent.os.FileAccess;
 import flip.agent.os.HostSyntax;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -26,8 +26,8 @@ public final class DefaultPaths {
     /** Reads a path. A relative one starts at the folder of the configuration file. */
     static Optional<Path> of(Path folder, Json written) {
         try {
-            return written.as(Json.Text.class)
-                    .map(Json.Text::value)
+            return written.as(Json.TextNode.class)
+                    .map(Json.TextNode::value)
                     .filter(text -> !text.isEmpty())
                     .map(text -> folder.resolve(text).normalize());
         } catch (InvalidPathException e) {
@@ -39,8 +39,8 @@ public final class DefaultPaths {
      * Tells whether no other server has the address of this one. Only then can the server use the
      * default paths. Otherwise each server gets paths of its own.
      */
-    static boolean isAlone(Catalog catalog, ServerId self) {
-        Roster roster = catalog.configuration().roster();
+    static boolean isAlone(ClusterSpec clusterSpec, ServerId self) {
+        Roster roster = clusterSpec.configuration().roster();
         Optional<String> host =
                 roster.find(self).map(server -> HostSyntax.canonical(server.host()));
         return roster.servers().stream()

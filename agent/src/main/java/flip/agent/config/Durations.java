@@ -39,10 +39,10 @@ public final class Durations {
 
     /** Reads a duration in whole milliseconds. Empty when the value is not a duration. */
     public static Optional<Duration> of(Json value) {
-        if (value instanceof Json.Amount number) {
+        if (value instanceof Json.NumberNode number) {
             return millis(new BigDecimal(number.spelling()));
         }
-        if (value instanceof Json.Text text) {
+        if (value instanceof Json.TextNode text) {
             Matcher matcher = SPELLING.matcher(text.value());
             if (matcher.matches()) {
                 Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);

@@ -6,9 +6,9 @@ import com.google.common.collect.Multimap;
 import flip.agent.config.json.ProblemText;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Timing;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +24,8 @@ public record Guarantees(ImmutableList<String> sentences) {
     public static final int MAX_PARALLEL_RELEASES = 1024;
 
     /** Works out the guarantees of a configuration. */
-    public static Guarantees of(Catalog catalog) {
-        ClusterConfig configuration = catalog.configuration();
+    public static Guarantees of(ClusterSpec clusterSpec) {
+        ClusterConfig configuration = clusterSpec.configuration();
         if (configuration.roster().servers().size() == 1) {
             return new Guarantees(
                     ImmutableList.of("There is only one server, so no other can take over."));
@@ -37,9 +37,9 @@ public record Guarantees(ImmutableList<String> sentences) {
                 "Planned stop of an agent: no wait, only the down script and then the alive"
                         + " script.");
         Multimap<ImmutableList<String>, String> systems = LinkedHashMultimap.create();
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             if (spec.kind() != SystemSpec.Kind.REPLICATE) { // All its servers hold the data.
-                systems.put(owners(spec, catalog), spec.name());
+                systems.put(owners(spec, clusterSpec), spec.name());
             }
         }
         systems.asMap()
@@ -84,9 +84,9 @@ public record Guarantees(ImmutableList<String> sentences) {
     /**
      * How long each fault may leave a datum of a system with two owners. The policy comes first.
      */
-    private static ImmutableList<String> owners(SystemSpec spec, Catalog catalog) {
-        ClusterConfig configuration = catalog.configuration();
-        boolean driver = spec.tool() instanceof Tool.Driver;
+    private static ImmutableList<String> owners(SystemSpec spec, ClusterSpec clusterSpec) {
+        ClusterConfig configuration = clusterSpec.configuration();
+        boolean driver = spec.resourceAgent() instanceof ResourceAgent.Driver;
         String byDriver =
                 "never, if its driver releases everything within "
                         + Durations.spelled(configuration.timing().guard());
@@ -129,23 +129,23 @@ public record Guarantees(ImmutableList<String> sentences) {
                         + (configuration.roster().voters().size() == configuration.quorum()
                                 ? "each voter keeps what it has"
                                 : "everything is released"),
-                cutOff + (driver ? byDriver : released(spec, catalog)),
+                cutOff + (driver ? byDriver : released(spec, clusterSpec)),
                 killed,
                 "the owner's down script fails: never, no other server takes the datum. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");
     }
 
     /** When scripts release everything in time. They run side by side, up to a limit. */
-    private static String released(SystemSpec system, Catalog catalog) {
-        Duration guard = catalog.configuration().timing().guard();
+    private static String released(SystemSpec system, ClusterSpec clusterSpec) {
+        Duration guard = clusterSpec.configuration().timing().guard();
         String afterAlive = Durations.spelled(guard.multipliedBy(3).dividedBy(4));
-        if (system.tool().name(Verb.ALIVE).startsWith(Tool.PLUGIN)) {
+        if (system.resourceAgent().name(Verb.ALIVE).startsWith(ResourceAgent.PLUGIN)) {
             return "never, if its plugin releases everything within "
                     + afterAlive
                     + ". An alive that hangs must end at the interrupt: flip cannot kill it";
         }
         long data =
-                catalog.systems().values().stream()
+                clusterSpec.systems().values().stream()
                         .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
                         .flatMap(spec -> spec.groups().stream())
                         .mapToLong(group -> group.data().size())

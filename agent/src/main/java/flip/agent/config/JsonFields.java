@@ -20,10 +20,10 @@ final class JsonFields {
     /** Longest spelling of a whole number: enough for any limit here, with a sign. */
     private static final int MAX_INTEGER_LENGTH = 20;
 
-    private final Json.Members object;
+    private final Json.ObjectNode object;
     private final Problems problems;
 
-    private JsonFields(Json.Members object, Problems problems) {
+    private JsonFields(Json.ObjectNode object, Problems problems) {
         this.object = object;
         this.problems = problems;
     }
@@ -33,7 +33,7 @@ final class JsonFields {
      * become problems, too.
      */
     static Optional<JsonFields> of(Json value, ConfigKeys configKeys, Problems problems) {
-        if (!(value instanceof Json.Members object)) {
+        if (!(value instanceof Json.ObjectNode object)) {
             problems.error(
                     value.position(),
                     configKeys.of() + " must be an object, not " + value.kind(),
@@ -44,7 +44,7 @@ final class JsonFields {
         return Optional.of(new JsonFields(object, problems));
     }
 
-    Json.Members object() {
+    Json.ObjectNode object() {
         return object;
     }
 
@@ -78,8 +78,8 @@ final class JsonFields {
         return read(
                 key,
                 value ->
-                        value.as(Json.Text.class)
-                                .map(Json.Text::value)
+                        value.as(Json.TextNode.class)
+                                .map(Json.TextNode::value)
                                 .filter(text -> !text.isEmpty()),
                 "a string of at least one character",
                 remedy);
@@ -92,14 +92,17 @@ final class JsonFields {
 
     Optional<Boolean> flag(String key) {
         return read(
-                key, value -> value.as(Json.Flag.class).map(Json.Flag::value), "true or false", "");
+                key,
+                value -> value.as(Json.BooleanNode.class).map(Json.BooleanNode::value),
+                "true or false",
+                "");
     }
 
     Optional<Long> whole(String key, long least, long most) {
         return read(
                 key,
                 value ->
-                        value.as(Json.Amount.class)
+                        value.as(Json.NumberNode.class)
                                 .flatMap(number -> whole(number.spelling()))
                                 .filter(found -> found >= least && found <= most),
                 "a whole number from " + least + " to " + most,
@@ -130,20 +133,22 @@ final class JsonFields {
     }
 
     ImmutableList<Json> items(String key, String remedy) {
-        read(key, value -> value.as(Json.Items.class), "a list", remedy);
+        read(key, value -> value.as(Json.ArrayNode.class), "a list", remedy);
         return object.items(key);
     }
 
     /** Object that is taken as it is; an empty one if the key is missing. */
-    Json.Members object(String key, String remedy) {
-        read(key, value -> value.as(Json.Members.class), "an object", remedy);
+    Json.ObjectNode object(String key, String remedy) {
+        read(key, value -> value.as(Json.ObjectNode.class), "an object", remedy);
         return object.object(key);
     }
 
     /** One of these words. */
     <T> Optional<T> choice(String key, ImmutableMap<String, T> words) {
         Optional<String> written =
-                object.find(key).flatMap(value -> value.as(Json.Text.class)).map(Json.Text::value);
+                object.find(key)
+                        .flatMap(value -> value.as(Json.TextNode.class))
+                        .map(Json.TextNode::value);
         return read(
                 key,
                 value -> written.flatMap(word -> Optional.ofNullable(words.get(word))),

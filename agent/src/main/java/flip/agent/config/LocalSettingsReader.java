@@ -111,8 +111,8 @@ final class LocalSettingsReader {
         String remedy = "Write [\"/usr/local/bin/start-job\"].";
         ImmutableSet.Builder<String> paths = ImmutableSet.builder();
         for (Json item : file.items("programs", remedy)) {
-            // A final slash marks a folder of scripts in data_dir (OfferedPrograms).
-            if (item instanceof Json.Text text && text.value().matches("/\\P{Cntrl}+(?<!/)")) {
+            // A final slash marks a folder of scripts in data_dir (ProgramAllowlist).
+            if (item instanceof Json.TextNode text && text.value().matches("/\\P{Cntrl}+(?<!/)")) {
                 paths.add(text.value());
             } else {
                 file.problems()

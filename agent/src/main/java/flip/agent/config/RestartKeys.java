@@ -31,6 +31,6 @@ public final class RestartKeys {
     }
 
     private static Server server(Settings settings) {
-        return settings.catalog().configuration().roster().find(settings.self()).orElseThrow();
+        return settings.clusterSpec().configuration().roster().find(settings.self()).orElseThrow();
     }
 }

@@ -44,9 +44,9 @@ final class ScriptConfigs {
      * @param environment a variable for each member, except objects, lists and nulls
      */
     record ScriptConfig(
-            Json.Members merged, String json, ImmutableSortedMap<String, String> environment) {}
+            Json.ObjectNode merged, String json, ImmutableSortedMap<String, String> environment) {}
 
-    ScriptConfig of(Json.Members merged) {
+    ScriptConfig of(Json.ObjectNode merged) {
         if (characters > MAX_CHARACTERS) { // The problem was reported before.
             return new ScriptConfig(merged, "{}", ImmutableSortedMap.of());
         }
@@ -71,7 +71,7 @@ final class ScriptConfigs {
         return new ScriptConfig(merged, json, environment(merged));
     }
 
-    private ImmutableSortedMap<String, String> environment(Json.Members merged) {
+    private ImmutableSortedMap<String, String> environment(Json.ObjectNode merged) {
         TreeMap<String, String> environment = new TreeMap<>();
         for (Json.Member member : merged.members()) {
             Optional<String> value = member.value().scalar();

@@ -5,7 +5,7 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.os.FileAccess;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -74,13 +74,13 @@ final class SecretsReader {
                                                                 : "read the key in ")
                                                         + open,
                                                 "Run `chmod 600 "
-                                                        + ShellWords.quoted(which)
+                                                        + ShellQuoting.quoted(which)
                                                         + "`."));
     }
 
     private Optional<SharedSecrets> several() {
         ImmutableList<Json> items = file.items("keys", ORDER);
-        boolean isList = file.object().find("keys").orElseThrow() instanceof Json.Items;
+        boolean isList = file.object().find("keys").orElseThrow() instanceof Json.ArrayNode;
         if (isList && (items.isEmpty() || items.size() > SharedSecrets.MAX_KEYS)) {
             file.refuse(
                     "keys",
@@ -90,7 +90,7 @@ final class SecretsReader {
         }
         Set<String> keys = new LinkedHashSet<>();
         for (Json item : items) {
-            if (!(item instanceof Json.Text text) || text.value().isEmpty()) {
+            if (!(item instanceof Json.TextNode text) || text.value().isEmpty()) {
                 file.problems()
                         .error(
                                 item.position(),
@@ -151,7 +151,7 @@ final class SecretsReader {
                 "the key file " + keyFile + " " + fault,
                 "It must have one line with the key, and be readable only by the agent's user: `chmod"
                         + " 600 "
-                        + ShellWords.quoted(keyFile)
+                        + ShellQuoting.quoted(keyFile)
                         + "`. "
                         + REMEDY);
         return Optional.empty();

@@ -14,7 +14,7 @@ import flip.membership.protocol.ServerId;
  * @param overrides of the systems' configs on this server, by system
  */
 record ServerEntry(
-        Server server, int weight, ImmutableList<String> systems, Json.Members overrides) {
+        Server server, int weight, ImmutableList<String> systems, Json.ObjectNode overrides) {
     ServerId id() {
         return server.id();
     }

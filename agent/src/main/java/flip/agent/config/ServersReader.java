@@ -49,7 +49,7 @@ final class ServersReader {
     /** Reads all servers with a valid id. Other errors in them become problems. */
     ImmutableList<ServerEntry> read() {
         file.require("servers", EXAMPLE);
-        Json.Members servers = file.object("servers", EXAMPLE);
+        Json.ObjectNode servers = file.object("servers", EXAMPLE);
         if (servers.members().size() > Roster.MAX_SERVERS) {
             file.refuse(
                     "servers",
@@ -133,7 +133,7 @@ final class ServersReader {
         ImmutableList.Builder<String> carried = ImmutableList.builder();
         TreeSet<String> seen = new TreeSet<>();
         for (Json item : fields.items("systems", "Write [\"ip\"].")) {
-            if (!(item instanceof Json.Text name)) {
+            if (!(item instanceof Json.TextNode name)) {
                 problems.error(
                         item.position(),
                         "a system's name must be a string, not " + item.kind(),
@@ -152,12 +152,12 @@ final class ServersReader {
         return carried.build();
     }
 
-    private Json.Members overrides(JsonFields fields) {
-        Json.Members overrides = fields.object("config", BY_SYSTEM);
+    private Json.ObjectNode overrides(JsonFields fields) {
+        Json.ObjectNode overrides = fields.object("config", BY_SYSTEM);
         for (Json.Member member : overrides.members()) {
             if (!systems.contains(member.key())) {
                 problems.error(member.position(), noSystem(member.key()), remedy(member.key()));
-            } else if (!(member.value() instanceof Json.Members)) {
+            } else if (!(member.value() instanceof Json.ObjectNode)) {
                 problems.error(
                         member.value().position(),
                         "a server's config of a system must be an object, not "

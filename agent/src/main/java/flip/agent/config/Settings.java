@@ -3,7 +3,7 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableList;
 import flip.agent.config.json.Problem;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.slf4j.event.Level;
  * @param pluginsDir folder of the plugins; it may be missing
  * @param bindHost address on which to listen, or a name of this host
  * @param adminSocket path of the management socket
- * @param catalog the cluster's part, as the first document of a new cluster
+ * @param clusterSpec the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
  */
 public record Settings(
@@ -32,7 +32,7 @@ public record Settings(
         Path pluginsDir,
         String bindHost,
         Path adminSocket,
-        Catalog catalog,
+        ClusterSpec clusterSpec,
         ImmutableList<Problem> warnings) {
     /**
      * Longest path of a socket. The kernel has room for 107 bytes, and the path under which a
@@ -47,7 +47,7 @@ public record Settings(
 
     /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */
     public boolean isTrial() {
-        return HostSafety.isTrial(
-                catalog.configuration().roster().servers(), Optional.of(bindHost));
+        return HostSecurityCheck.isTrial(
+                clusterSpec.configuration().roster().servers(), Optional.of(bindHost));
     }
 }

@@ -83,7 +83,7 @@ final class SupervisionReader {
                             + ProblemText.shown(value.get()),
                     "Write \"5 min\", for instance.");
         }
-        if (value.get() instanceof Json.Amount && word.matches("[1-9]\\d{0,2}")) {
+        if (value.get() instanceof Json.NumberNode && word.matches("[1-9]\\d{0,2}")) {
             fields.problems()
                     .warning(
                             value.get().position(),
@@ -220,7 +220,7 @@ final class SupervisionReader {
         Program program = program(value.get());
         if (!program.isPresent()
                 || program.name().isEmpty()
-                || !ToolReader.isScript(program.name())
+                || !ResourceAgentReader.isScript(program.name())
                 || program.toString().contains("\0")) {
             of.refuse(
                     key,
@@ -237,12 +237,12 @@ final class SupervisionReader {
 
     /** Reads a list of words, or a text with blanks between them. Anything else has no words. */
     static Program program(Json value) {
-        if (value instanceof Json.Text text) {
+        if (value instanceof Json.TextNode text) {
             return new Program(
                     ImmutableList.copyOf(Splitter.on(' ').omitEmptyStrings().split(text.value())));
         }
-        return value instanceof Json.Items list
-                        && list.items().stream().allMatch(Json.Text.class::isInstance)
+        return value instanceof Json.ArrayNode list
+                        && list.items().stream().allMatch(Json.TextNode.class::isInstance)
                 ? new Program(
                         list.items().stream()
                                 .flatMap(it -> it.scalar().stream())
@@ -251,7 +251,7 @@ final class SupervisionReader {
     }
 
     /** The values of a system that name programs. */
-    static List<Json> programs(Json.Members system) {
+    static List<Json> programs(Json.ObjectNode system) {
         List<Json> values = checks(system, Kind.COMMAND);
         for (String key : List.of("check", "run", "change", "fence")) {
             system.find(key).ifPresent(values::add);
@@ -260,10 +260,12 @@ final class SupervisionReader {
     }
 
     /** The targets of the health checks of one kind. */
-    static List<Json> checks(Json.Members system, Kind kind) {
+    static List<Json> checks(Json.ObjectNode system, Kind kind) {
         List<Json> values = new ArrayList<>();
         for (Json check : system.items("health")) {
-            check.as(Json.Members.class).flatMap(it -> it.find(kind.key())).ifPresent(values::add);
+            check.as(Json.ObjectNode.class)
+                    .flatMap(it -> it.find(kind.key()))
+                    .ifPresent(values::add);
         }
         return values;
     }

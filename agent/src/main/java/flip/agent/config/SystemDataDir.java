@@ -12,10 +12,10 @@ import java.util.Optional;
  * @param path of the folder, even if it does not exist
  * @param system answers questions about the file system
  */
-record SystemDataDir(Path path, FileSystemLook system) {
+record SystemDataDir(Path path, FileSystemProbe system) {
 
     /** Questions about a folder. */
-    interface FileSystemLook {
+    interface FileSystemProbe {
         boolean isThere(Path folder);
 
         boolean isWritable(Path folder);
@@ -46,7 +46,7 @@ record SystemDataDir(Path path, FileSystemLook system) {
                 || (there.equals(path) && system.isOurs(there));
     }
 
-    private record OfHost() implements FileSystemLook {
+    private record OfHost() implements FileSystemProbe {
         @Override
         public boolean isThere(Path folder) {
             return Files.exists(folder);

@@ -65,8 +65,8 @@ final class SystemsReader {
     }
 
     ImmutableSortedMap<String, SystemSpec> read() {
-        Json.Members shared = cluster.object("config", OBJECT);
-        Json.Members named =
+        Json.ObjectNode shared = cluster.object("config", OBJECT);
+        Json.ObjectNode named =
                 cluster.object("system", "Write the systems by name: {\"ip\": { ... }}.");
         ImmutableSortedMap.Builder<String, SystemSpec> systems = ImmutableSortedMap.naturalOrder();
         for (Json.Member member : named.members()) {
@@ -87,7 +87,7 @@ final class SystemsReader {
         return fault.isEmpty();
     }
 
-    private SystemSpec system(Json.Member member, JsonFields fields, Json.Members shared) {
+    private SystemSpec system(Json.Member member, JsonFields fields, Json.ObjectNode shared) {
         String name = member.key();
         ImmutableList<ServerId> carriers = carriers(name);
         if (carriers.isEmpty()) {
@@ -96,13 +96,13 @@ final class SystemsReader {
                     "no server carries system " + name + ", so no server can hold its data",
                     "Add " + ProblemText.quoted(name) + " to the \"systems\" of some servers.");
         }
-        ToolReader tool = new ToolReader(fields);
+        ResourceAgentReader resourceAgent = new ResourceAgentReader(fields);
         SystemSpec.Kind kind = fields.choice("type", KINDS).orElse(SystemSpec.Kind.SHARD);
-        Json.Members common =
-                Stream.of(tool.config(), shared, fields.object("config", OBJECT))
+        Json.ObjectNode common =
+                Stream.of(resourceAgent.config(), shared, fields.object("config", OBJECT))
                         .reduce(CanonicalJson::merged)
                         .orElseThrow();
-        Json.Members config =
+        Json.ObjectNode config =
                 servers.stream()
                         .filter(entry -> entry.id().equals(self))
                         .map(entry -> CanonicalJson.merged(common, entry.overrides().object(name)))
@@ -121,7 +121,7 @@ final class SystemsReader {
         ImmutableList<DataGroup> groups =
                 data.read(
                         job && !fields.has("data")
-                                ? ImmutableList.of(new Json.Text(member.position(), name))
+                                ? ImmutableList.of(new Json.TextNode(member.position(), name))
                                 : fields.items("data", "Write a list."));
         SystemSpec.NoQuorumPolicy policy =
                 fields.choice("no_quorum_policy", POLICIES)
@@ -132,13 +132,14 @@ final class SystemsReader {
         Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));
         boolean fencesItself =
                 policy == SystemSpec.NoQuorumPolicy.STOP
-                        && tool.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
+                        && resourceAgent.isAlwaysLeased(
+                                Stream.concat(Stream.of(shared), overrides));
         return new SystemSpec(
                 name,
                 kind,
                 groups,
                 carriers,
-                tool.read(),
+                resourceAgent.read(),
                 policy,
                 fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD),
                 fields.duration("timeout", MIN_DURATION).orElse(Duration.ofSeconds(10)),
@@ -147,7 +148,7 @@ final class SystemsReader {
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
                 fields.duration("handover_timeout", Duration.ZERO).orElse(Duration.ofSeconds(30)),
                 fields.whole("parallel", 1, MAX_PARALLEL)
-                        .orElse(tool.isDriver() ? PARALLEL_REQUESTS : 8L)
+                        .orElse(resourceAgent.isDriver() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
                 new SupervisionReader(fields).read(kind, fencesItself));
     }

@@ -3,7 +3,7 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableSet;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
@@ -56,12 +56,12 @@ public final class WatchedAddresses {
      * interface itself. There are none if several servers share a host: each would take the
      * addresses of the others for misplaced.
      */
-    public static ImmutableSet<Watched> all(Catalog catalog, ServerId self) {
+    public static ImmutableSet<Watched> all(ClusterSpec clusterSpec, ServerId self) {
         ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
-        if (!DefaultPaths.isAlone(catalog, self)) {
+        if (!DefaultPaths.isAlone(clusterSpec, self)) {
             return all.build();
         }
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             boolean ours = spec.servers().contains(self);
             for (Datum datum : data(spec)) {
                 if (isBuiltIn(spec) && isWatched(spec, datum)) {
@@ -78,12 +78,12 @@ public final class WatchedAddresses {
 
     /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
     public static boolean isBuiltIn(SystemSpec spec) {
-        return AddressSystems.isTool(spec.tool().name(Verb.ALIVE));
+        return AddressSystems.isTool(spec.resourceAgent().name(Verb.ALIVE));
     }
 
     /** Names of all such data that yield to another host. */
-    public static ImmutableSet<DatumName> yielding(Catalog catalog) {
-        return catalog.systems().values().stream()
+    public static ImmutableSet<DatumName> yielding(ClusterSpec clusterSpec) {
+        return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.conflict() == SystemSpec.Conflict.YIELD)
                 .flatMap(
                         spec ->
@@ -118,9 +118,9 @@ public final class WatchedAddresses {
     }
 
     /** Interfaces of the addresses that are announced to "arp-cache". */
-    public static Set<String> withSharedNeighbours(Catalog catalog) {
+    public static Set<String> withSharedNeighbours(ClusterSpec clusterSpec) {
         Set<String> interfaces = new TreeSet<>();
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             for (Datum datum : data(spec)) {
                 if (datum.configJson().contains("\"arp-cache\"") && isWatched(spec, datum)) {
                     interfaces.add(String.valueOf(datum.environment().get(INTERFACE)));
@@ -131,8 +131,8 @@ public final class WatchedAddresses {
     }
 
     /** Tells whether this server carries a system with such an address. */
-    public static boolean isAnyOf(Catalog catalog, ServerId self) {
-        return catalog.systems().values().stream()
+    public static boolean isAnyOf(ClusterSpec clusterSpec, ServerId self) {
+        return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self))
                 .anyMatch(spec -> data(spec).stream().anyMatch(datum -> isWatched(spec, datum)));
     }

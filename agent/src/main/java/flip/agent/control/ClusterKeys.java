@@ -1,20 +1,20 @@
 package flip.agent.control;
 
-import static flip.agent.os.ShellWords.flip;
+import static flip.agent.os.ShellQuoting.flip;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import flip.agent.api.Answers;
+import flip.agent.api.ApiJson;
+import flip.agent.api.CommandRequest;
 import flip.agent.api.KeyReport;
-import flip.agent.api.OrderRequest;
 import flip.agent.config.Settings;
 import flip.agent.config.SharedSecrets;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problems;
-import flip.agent.disk.DataDirRefused;
+import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.net.KeyRing;
 import flip.agent.runtime.ClusterAccess;
@@ -22,7 +22,7 @@ import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.agent.runtime.KeyService;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
-import flip.systems.placement.Draft;
+import flip.systems.placement.DocumentDraft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,8 +95,8 @@ public final class ClusterKeys implements KeyService {
         // The parser's report of an error could quote a key, so it is not passed on.
         List<Json> items =
                 JsonParser.parse(new Problems(file().toString(), text.get(), false))
-                        .flatMap(it -> it.as(Json.Items.class))
-                        .map(Json.Items::items)
+                        .flatMap(it -> it.as(Json.ArrayNode.class))
+                        .map(Json.ArrayNode::items)
                         .orElse(ImmutableList.of());
         List<String> read =
                 items.stream()
@@ -201,7 +201,7 @@ public final class ClusterKeys implements KeyService {
 
     /** Brings the keys of this server in line with the document. Returns whether they are. */
     synchronized boolean follow(Agreed agreed) {
-        List<String> wanted = agreed.catalog().revision().keyIds();
+        List<String> wanted = agreed.clusterSpec().revision().keyIds();
         boolean hasThem = wanted.equals(ids(secrets));
         if (wanted.isEmpty() || (hasThem && isStored && Files.exists(file.path()))) {
             trouble = "";
@@ -220,7 +220,7 @@ public final class ClusterKeys implements KeyService {
         Map<String, String> known = new TreeMap<>();
         fresh.forEach(secret -> known.put(KeyRing.id(secret), secret));
         exchange.ask(
-                agreed.catalog().configuration().roster().ids(),
+                agreed.clusterSpec().configuration().roster().ids(),
                 answers -> {
                     answers.values()
                             .forEach(
@@ -252,8 +252,8 @@ public final class ClusterKeys implements KeyService {
 
     private void store(List<String> found) {
         try {
-            file.write(Answers.write(found) + "\n");
-        } catch (DataDirRefused e) {
+            file.write(ApiJson.write(found) + "\n");
+        } catch (DataDirException e) {
             trouble = "the keys of the cluster are not stored: " + e.getMessage();
             return; // Only what survives a restart may count as there.
         }
@@ -270,11 +270,11 @@ public final class ClusterKeys implements KeyService {
     // The commands.
 
     private List<String> inForce(Agreed agreed) {
-        List<String> named = agreed.catalog().revision().keyIds();
+        List<String> named = agreed.clusterSpec().revision().keyIds();
         return named.isEmpty() ? ids(secrets) : named;
     }
 
-    Change add(OrderRequest request, Agreed agreed, Draft draft) {
+    PlannedChange add(CommandRequest request, Agreed agreed, DocumentDraft draft) {
         request.takes();
         if (inForce(agreed).size() >= SharedSecrets.MAX_KEYS) {
             throw new IllegalArgumentException(
@@ -289,7 +289,7 @@ public final class ClusterKeys implements KeyService {
             }
         }
         draft.keys(ImmutableList.<String>builder().addAll(inForce(agreed)).add(id).build());
-        return new Change(
+        return new PlannedChange(
                 draft,
                 "key " + id + " is added",
                 flip(KEY, "remove", id),
@@ -297,13 +297,13 @@ public final class ClusterKeys implements KeyService {
                 List.of());
     }
 
-    Change use(OrderRequest request, Agreed agreed, Draft draft) {
+    PlannedChange use(CommandRequest request, Agreed agreed, DocumentDraft draft) {
         List<String> others = new ArrayList<>(inForce(agreed));
         String former = others.get(0);
         String id = take(request, others);
         if (!id.equals(former)) {
             require(request, agreed, theirs -> theirs.contains(id), "lacks key " + id);
-            if (!agreed.catalog().revision().keyIds().isEmpty()) {
+            if (!agreed.clusterSpec().revision().keyIds().isEmpty()) {
                 // A server could otherwise switch to the former key late, after its removal.
                 require(
                         request,
@@ -314,11 +314,11 @@ public final class ClusterKeys implements KeyService {
             draft.keys(ImmutableList.<String>builder().add(id).addAll(others).build());
         }
         String hint = id.equals(former) ? "" : "Next: `" + flip(KEY, "remove", former) + "`";
-        return new Change(
+        return new PlannedChange(
                 draft, "key " + id + " is in use", flip(KEY, "use", former), hint, List.of());
     }
 
-    Change remove(OrderRequest request, Agreed agreed, Draft draft) {
+    PlannedChange remove(CommandRequest request, Agreed agreed, DocumentDraft draft) {
         List<String> others = new ArrayList<>(inForce(agreed));
         String id = take(request, others);
         if (id.equals(inForce(agreed).get(0))) {
@@ -343,7 +343,7 @@ public final class ClusterKeys implements KeyService {
                                         + " there before its next start. ")
                         + "Next, on each server: "
                         + remedy();
-        return new Change(
+        return new PlannedChange(
                 draft.keys(ImmutableList.copyOf(others)),
                 "key " + id + " is removed" + (without.isEmpty() ? "" : ", except on " + without),
                 "",
@@ -351,7 +351,7 @@ public final class ClusterKeys implements KeyService {
                 List.of());
     }
 
-    private static String take(OrderRequest request, List<String> ids) {
+    private static String take(CommandRequest request, List<String> ids) {
         request.takes(KEY, WITHOUT);
         String id = request.text(KEY);
         if (!ids.removeIf(id::equals)) { // A hostile document may name it twice.
@@ -363,7 +363,7 @@ public final class ClusterKeys implements KeyService {
 
     /** Refuses a step that would cut a server off, unless the operator leaves that out. */
     private void require(
-            OrderRequest request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
+            CommandRequest request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
         Set<ServerId> servers = concerned(request, agreed);
         int voters = Sets.intersection(agreed.view().voters(), servers).size();
         if (voters < agreed.view().quorum()) {
@@ -384,8 +384,8 @@ public final class ClusterKeys implements KeyService {
         }
     }
 
-    private Set<ServerId> concerned(OrderRequest request, Agreed agreed) {
-        Set<ServerId> all = agreed.catalog().configuration().roster().ids();
+    private Set<ServerId> concerned(CommandRequest request, Agreed agreed) {
+        Set<ServerId> all = agreed.clusterSpec().configuration().roster().ids();
         Set<ServerId> servers = new TreeSet<>(all);
         for (String id : request.list(WITHOUT)) {
             if (!all.contains(new ServerId(id))) {
@@ -398,15 +398,15 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** Waits until all servers have the keys of the document. Returns those that do not. */
-    List<String> awaitSpread(OrderRequest request, Agreed agreed) {
+    List<String> awaitSpread(CommandRequest request, Agreed agreed) {
         return lagging(
                 concerned(request, agreed),
-                agreed.catalog().revision().keyIds()::equals,
+                agreed.clusterSpec().revision().keyIds()::equals,
                 "has other keys yet");
     }
 
     KeyReport report(Agreed agreed) {
-        Set<ServerId> servers = agreed.catalog().configuration().roster().ids();
+        Set<ServerId> servers = agreed.clusterSpec().configuration().roster().ids();
         Map<ServerId, List<String>> answers =
                 new TreeMap<>(
                         Maps.transformValues(

@@ -1,6 +1,6 @@
 package flip.agent.control;
 
-import static flip.agent.os.ShellWords.flip;
+import static flip.agent.os.ShellQuoting.flip;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Uninterruptibles;

@@ -3,11 +3,11 @@ package flip.agent.control;
 import com.google.common.base.Splitter;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.LayersReport;
-import flip.agent.config.ToolReader;
+import flip.agent.config.ResourceAgentReader;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,12 +30,12 @@ final class SafetyLayers {
      * @param outdated systems with data that are still held here with former settings
      */
     static Map<String, LayersReport> of(
-            Catalog catalog,
+            ClusterSpec clusterSpec,
             ServerId self,
             Map<String, DriverReport> drivers,
             Set<String> outdated) {
         Map<String, LayersReport> layers = new TreeMap<>();
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             if (spec.servers().contains(self)) {
                 layers.put(spec.name(), of(spec, drivers, outdated.contains(spec.name())));
             }
@@ -45,7 +45,7 @@ final class SafetyLayers {
 
     private static LayersReport of(
             SystemSpec spec, Map<String, DriverReport> drivers, boolean outdated) {
-        if (!(spec.tool() instanceof Tool.Driver driver)) {
+        if (!(spec.resourceAgent() instanceof ResourceAgent.Driver driver)) {
             return new LayersReport("", false, "");
         }
         List<String> words =
@@ -64,7 +64,7 @@ final class SafetyLayers {
 
     /** Kernel lease that the data have, if their driver offers this one. */
     private static String inForce(String offered, SystemSpec spec, boolean outdated) {
-        Set<Boolean> configured = ToolReader.kernelLeases(spec);
+        Set<Boolean> configured = ResourceAgentReader.kernelLeases(spec);
         if (!configured.contains(true) || offered.isEmpty()) {
             return "";
         }

@@ -17,10 +17,10 @@ import flip.membership.MemberStatus;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
-import flip.systems.catalog.Order;
+import flip.systems.catalog.Constraint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,14 +58,14 @@ public final class StatusReportBuilder {
             List<String> troubles,
             List<String> warnings,
             long fileVersion,
-            List<Order> orders) {}
+            List<Constraint> orders) {}
 
     /** Builds the report. */
     public static StatusReport report(NodeStatus status, AgentPart agentPart) {
         List<String> problems = new ArrayList<>();
         List<String> warnings = new ArrayList<>(agentPart.warnings());
-        for (Order order : agentPart.orders()) {
-            if (order.kind() == Order.Kind.PAUSE) {
+        for (Constraint order : agentPart.orders()) {
+            if (order.kind() == Constraint.Kind.PAUSE) {
                 problems.add(
                         "NOTHING FAILS OVER until `flip resume`: " + ConfigReport.sentence(order));
             } else {
@@ -82,17 +82,18 @@ public final class StatusReportBuilder {
                                                 (id, it) ->
                                                         addGroup(status, name, id, it, problems)));
         List<String> troubles = new ArrayList<>(agentPart.troubles());
-        for (Remark remark : status.view().remarks()) {
-            if (remark.fitness() != Fitness.FIT) {
-                (remark.fitness() == Fitness.WAITING ? warnings : problems).add(remark.sentence());
+        for (ServerCondition serverCondition : status.view().serverConditions()) {
+            if (serverCondition.fitness() != Fitness.FIT) {
+                (serverCondition.fitness() == Fitness.WAITING ? warnings : problems)
+                        .add(serverCondition.sentence());
             }
-            if (remark.server().equals(status.self())) {
-                troubles.remove(remark.text());
+            if (serverCondition.server().equals(status.self())) {
+                troubles.remove(serverCondition.text());
             }
         }
         for (Exclusion exclusion : status.view().exclusions()) {
             boolean all = exclusion.group().equals(Exclusion.ALL);
-            if (Remark.in(exclusion).isPresent()
+            if (ServerCondition.in(exclusion).isPresent()
                     || (all
                             && status.view().fitness(exclusion.server(), exclusion.system())
                                     != Fitness.FIT)) {

@@ -36,12 +36,12 @@ public final class DataDir implements AutoCloseable {
     }
 
     /** Creates the folder if it is missing, locks it, and checks that it can be written. */
-    static DataDir open(Path path, FileOps ops) throws DataDirRefused {
+    static DataDir open(Path path, FileOps ops) throws DataDirException {
         Path folder = createFolder(path);
         DataDir dataDir = new DataDir(folder, lockFolder(folder, true));
         try {
             dataDir.checkWritable(ops);
-        } catch (DataDirRefused e) {
+        } catch (DataDirException e) {
             dataDir.close();
             throw e;
         }
@@ -52,19 +52,19 @@ public final class DataDir implements AutoCloseable {
      * Keeps agents out of a folder until the result is closed, and changes nothing there. The
      * result is empty where no agent has ever run.
      *
-     * @throws DataDirRefused when an agent runs there, or when that cannot be found out
+     * @throws DataDirException when an agent runs there, or when that cannot be found out
      */
-    public static Optional<DataDir> withoutAgents(Path path) throws DataDirRefused {
+    public static Optional<DataDir> withoutAgents(Path path) throws DataDirException {
         try {
             if (Files.notExists(path.resolve(LOCK_NAME))) {
                 return Optional.empty();
             }
             Path folder = path.toRealPath();
             return Optional.of(new DataDir(folder, lockFolder(folder, false)));
-        } catch (DataDirRefused e) {
+        } catch (DataDirException e) {
             throw e;
         } catch (IOException e) {
-            throw DataDirRefused.of("read data_dir", path, e);
+            throw DataDirException.of("read data_dir", path, e);
         }
     }
 
@@ -85,10 +85,10 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    private static Path createFolder(Path path) throws DataDirRefused {
-        Path blocker = DataDirRefused.nearestExisting(path);
+    private static Path createFolder(Path path) throws DataDirException {
+        Path blocker = DataDirException.nearestExisting(path);
         if (!Files.isDirectory(blocker)) {
-            throw new DataDirRefused(
+            throw new DataDirException(
                     "cannot use data_dir "
                             + path
                             + ": "
@@ -99,12 +99,12 @@ public final class DataDir implements AutoCloseable {
             Files.createDirectories(path, OWNER_ONLY);
             return path.toRealPath();
         } catch (IOException e) {
-            throw DataDirRefused.of("create data_dir", path, e);
+            throw DataDirException.of("create data_dir", path, e);
         }
     }
 
     /** Takes the lock: exclusive for an agent, shared for a reader that only keeps agents out. */
-    private static FileChannel lockFolder(Path folder, boolean exclusive) throws DataDirRefused {
+    private static FileChannel lockFolder(Path folder, boolean exclusive) throws DataDirException {
         Path file = folder.resolve(LOCK_NAME);
         Set<OpenOption> how =
                 exclusive
@@ -135,32 +135,32 @@ public final class DataDir implements AutoCloseable {
             }
             lockFile.close();
         } catch (OverlappingFileLockException e) {
-            throw DataDirRefused.inUse(folder, "this process");
+            throw DataDirException.inUse(folder, "this process");
         } catch (IOException e) {
-            throw DataDirRefused.of("lock data_dir", folder, e);
+            throw DataDirException.of("lock data_dir", folder, e);
         }
-        throw DataDirRefused.inUse(folder, LockHolder.of(file));
+        throw DataDirException.inUse(folder, LockHolder.of(file));
     }
 
     /** Refuses a link, which may lead anywhere, and a pipe, which would never open. */
-    static void checkPlain(Path file) throws DataDirRefused {
+    static void checkPlain(Path file) throws DataDirException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
                 && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new DataDirRefused(
+            throw new DataDirException(
                     "cannot read "
                             + file
                             + ": it is no plain file, so flip did not make it; empty data_dir");
         }
     }
 
-    private void checkWritable(FileOps ops) throws DataDirRefused {
+    private void checkWritable(FileOps ops) throws DataDirException {
         Path trial = file("trial");
         try {
             ops.write(trial, new byte[TRIAL_BYTES]);
             Files.delete(trial);
             ops.syncFolder(folder);
         } catch (IOException e) {
-            DataDirRefused refused = DataDirRefused.of("write to data_dir", folder, e);
+            DataDirException refused = DataDirException.of("write to data_dir", folder, e);
             try {
                 Files.deleteIfExists(trial);
             } catch (IOException left) {

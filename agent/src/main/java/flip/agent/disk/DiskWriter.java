@@ -231,7 +231,7 @@ public final class DiskWriter implements AutoCloseable {
     }
 
     private static String text(IOException e) {
-        return e instanceof DataDirRefused ? String.valueOf(e.getMessage()) : e.toString();
+        return e instanceof DataDirException ? String.valueOf(e.getMessage()) : e.toString();
     }
 
     private static String seconds(Duration duration) {

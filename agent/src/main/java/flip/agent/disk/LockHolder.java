@@ -1,6 +1,6 @@
 package flip.agent.disk;
 
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class LockHolder {
             }
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
             return "run `fuser "
-                    + ShellWords.quoted(file)
+                    + ShellQuoting.quoted(file)
                     + "` to see which"; // Not Linux, or no such file.
         }
         return "a process of another host or container"; // The kernel lists no others.

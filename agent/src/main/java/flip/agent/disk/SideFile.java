@@ -27,7 +27,7 @@ public record SideFile(Path path) {
      * Reads the text; empty if there is no such file. A link, or a file of another user, is
      * refused.
      */
-    public Optional<String> read() throws DataDirRefused {
+    public Optional<String> read() throws DataDirException {
         DataDir.checkPlain(path);
         StateFile.checkOwner(path);
         try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -35,7 +35,7 @@ public record SideFile(Path path) {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            throw DataDirRefused.of("read", path, e);
+            throw DataDirException.of("read", path, e);
         }
     }
 
@@ -43,7 +43,7 @@ public record SideFile(Path path) {
      * Takes all rights from other users, and returns whether they had any. A file that was copied
      * by hand may have any mode.
      */
-    public boolean makePrivate() throws DataDirRefused {
+    public boolean makePrivate() throws DataDirException {
         Set<PosixFilePermission> mode = PosixFilePermissions.fromString(FileOps.PRIVATE);
         try {
             PosixFileAttributeView view =
@@ -55,19 +55,19 @@ public record SideFile(Path path) {
             }
             return isOpen;
         } catch (IOException e) {
-            throw DataDirRefused.of("protect", path, e);
+            throw DataDirException.of("protect", path, e);
         }
     }
 
     /** Replaces the text, and returns when it is durable. Not for two threads at a time. */
-    public void write(String text) throws DataDirRefused {
+    public void write(String text) throws DataDirException {
         Path temporary = path.resolveSibling(path.getFileName() + ".new");
         try {
             FileOps.SYSTEM.write(temporary, text.getBytes(StandardCharsets.UTF_8));
             FileOps.SYSTEM.replace(temporary, path);
             FileOps.SYSTEM.syncFolder(path.toAbsolutePath().resolveSibling(""));
         } catch (IOException e) {
-            throw DataDirRefused.of("write", path, e);
+            throw DataDirException.of("write", path, e);
         }
     }
 
@@ -75,7 +75,7 @@ public record SideFile(Path path) {
      * Deletes the files beside this one that match a glob, but for the newest ones. This one counts
      * as the newest, whatever the clock says.
      */
-    public void keepNewest(String glob, int count) throws DataDirRefused {
+    public void keepNewest(String glob, int count) throws DataDirException {
         Path folder = path.toAbsolutePath().resolveSibling("");
         try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
             List<Path> files = Lists.newArrayList(found);
@@ -85,7 +85,7 @@ public record SideFile(Path path) {
                 Files.deleteIfExists(old);
             }
         } catch (IOException e) {
-            throw DataDirRefused.of("tidy", folder, e);
+            throw DataDirException.of("tidy", folder, e);
         }
     }
 }

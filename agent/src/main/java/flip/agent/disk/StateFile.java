@@ -53,18 +53,18 @@ public final class StateFile implements AutoCloseable {
     }
 
     /** Creates the folder if it is missing, locks it, and removes what a crash left. */
-    public static StateFile open(Path dataDir) throws DataDirRefused {
+    public static StateFile open(Path dataDir) throws DataDirException {
         return open(dataDir, FileOps.SYSTEM);
     }
 
-    static StateFile open(Path path, FileOps ops) throws DataDirRefused {
+    static StateFile open(Path path, FileOps ops) throws DataDirException {
         DataDir dataDir = DataDir.open(path, ops);
         StateFile stateFile = new StateFile(dataDir, ops);
         try {
             Files.deleteIfExists(stateFile.temporary);
         } catch (IOException e) {
             dataDir.close();
-            throw DataDirRefused.of("remove", stateFile.temporary, e);
+            throw DataDirException.of("remove", stateFile.temporary, e);
         }
         return stateFile;
     }
@@ -75,7 +75,7 @@ public final class StateFile implements AutoCloseable {
     }
 
     /** Reads the state file in a folder, which may be missing or in use by another agent. */
-    public static StateFileContent peek(Path dataDir) throws DataDirRefused {
+    public static StateFileContent peek(Path dataDir) throws DataDirException {
         if (!isThere(dataDir.toAbsolutePath())) {
             return new StateFileContent.Absent();
         }
@@ -91,9 +91,9 @@ public final class StateFile implements AutoCloseable {
      * Tells whether a folder exists. It looks from the root down, so that no user can put a part of
      * the path there after the look.
      *
-     * @throws DataDirRefused when another user has made a part of it, in a folder such as /tmp
+     * @throws DataDirException when another user has made a part of it, in a folder such as /tmp
      */
-    private static boolean isThere(Path folder) throws DataDirRefused {
+    private static boolean isThere(Path folder) throws DataDirException {
         Path parent = folder.getParent();
         if (parent == null) {
             return true;
@@ -104,7 +104,7 @@ public final class StateFile implements AutoCloseable {
         Optional<FileAccess> found = FileAccess.of(folder, LinkOption.NOFOLLOW_LINKS);
         if (found.filter(FileAccess::isForeign).isPresent()
                 && FileAccess.of(parent).filter(FileAccess::isWrittenByOthers).isPresent()) {
-            throw new DataDirRefused(
+            throw new DataDirException(
                     "cannot use "
                             + found.get()
                             + ": another user made it. Do this as that user, or run `"
@@ -116,15 +116,15 @@ public final class StateFile implements AutoCloseable {
     }
 
     /** Reads the state file. */
-    public StateFileContent load() throws DataDirRefused {
+    public StateFileContent load() throws DataDirException {
         checkOwner(file);
         return load(file);
     }
 
-    static void checkOwner(Path file) throws DataDirRefused {
+    static void checkOwner(Path file) throws DataDirException {
         Optional<FileAccess> foreign = FileAccess.of(file).filter(FileAccess::isForeign);
         if (foreign.isPresent()) {
-            throw new DataDirRefused(
+            throw new DataDirException(
                     "cannot use "
                             + foreign.get()
                             + ": another user made it. If that user ran the agent, run `"
@@ -133,7 +133,7 @@ public final class StateFile implements AutoCloseable {
         }
     }
 
-    private static StateFileContent load(Path file) throws DataDirRefused {
+    private static StateFileContent load(Path file) throws DataDirException {
         DataDir.checkPlain(file);
         try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
             if (Files.size(file) > StateFileFormat.MAX_FILE_BYTES) {
@@ -144,7 +144,7 @@ public final class StateFile implements AutoCloseable {
         } catch (NoSuchFileException e) {
             return new StateFileContent.Absent();
         } catch (IOException e) {
-            throw DataDirRefused.of("read", file, e);
+            throw DataDirException.of("read", file, e);
         }
     }
 
@@ -152,7 +152,7 @@ public final class StateFile implements AutoCloseable {
      * Writes a payload, and returns when it is durable. After an exception the file has either this
      * payload or the one before.
      */
-    public void store(byte[] payload) throws DataDirRefused {
+    public void store(byte[] payload) throws DataDirException {
         // Without the note, the programs of an earlier file could not release their data.
         if (programs.isPresent() && Files.notExists(dataDir.file(PROGRAMS_NAME))) {
             storePrograms(programs.get());
@@ -160,19 +160,19 @@ public final class StateFile implements AutoCloseable {
         store(file, payload);
     }
 
-    private void store(Path file, byte[] payload) throws DataDirRefused {
+    private void store(Path file, byte[] payload) throws DataDirException {
         byte[] content = StateFileFormat.encode(payload);
         try {
             ops.write(temporary, content);
             ops.replace(temporary, file);
             ops.syncFolder(dataDir.folder());
         } catch (IOException e) {
-            throw DataDirRefused.of("write", file, e);
+            throw DataDirException.of("write", file, e);
         }
     }
 
     /** Notes, beside the state, the absolute paths of the programs that this host offers. */
-    public void storePrograms(Set<String> paths) throws DataDirRefused {
+    public void storePrograms(Set<String> paths) throws DataDirException {
         programs = Optional.of(ImmutableSet.copyOf(paths));
         Path note = dataDir.file(PROGRAMS_NAME);
         if (FileAccess.of(note).filter(FileAccess::isOpen).isPresent()
@@ -182,7 +182,7 @@ public final class StateFile implements AutoCloseable {
     }
 
     /** Reads that note, if there is one. A damaged one has no paths. */
-    public static Optional<Set<String>> peekPrograms(Path dataDir) throws DataDirRefused {
+    public static Optional<Set<String>> peekPrograms(Path dataDir) throws DataDirException {
         StateFileContent content = load(dataDir.resolve(PROGRAMS_NAME));
         if (content instanceof StateFileContent.Payload payload) {
             return Optional.of(
@@ -195,7 +195,7 @@ public final class StateFile implements AutoCloseable {
     }
 
     /** Tells whether no other user can have changed the state or that note. */
-    public static boolean isPrivate(Path dataDir) throws DataDirRefused {
+    public static boolean isPrivate(Path dataDir) throws DataDirException {
         return isThere(dataDir.toAbsolutePath())
                 && Stream.of("", NAME, PROGRAMS_NAME)
                         .flatMap(name -> FileAccess.of(dataDir.resolve(name)).stream())
@@ -208,7 +208,7 @@ public final class StateFile implements AutoCloseable {
      * @param instead payload of the next file. Empty for none. At no moment is there neither of
      *     them, and after an exception the file is unchanged
      */
-    public void setAside(String reason, Optional<byte[]> instead) throws DataDirRefused {
+    public void setAside(String reason, Optional<byte[]> instead) throws DataDirException {
         Path aside = freeName();
         try {
             keep(aside);
@@ -220,9 +220,9 @@ public final class StateFile implements AutoCloseable {
             }
         } catch (IOException e) {
             remove(aside, e);
-            throw e instanceof DataDirRefused refused
+            throw e instanceof DataDirException refused
                     ? refused
-                    : DataDirRefused.of("set aside", file, e);
+                    : DataDirException.of("set aside", file, e);
         }
         log.warn("{} is set aside: {}; it is kept as {}", file, reason, aside.getFileName());
     }
@@ -253,14 +253,14 @@ public final class StateFile implements AutoCloseable {
         dataDir.close();
     }
 
-    private Path freeName() throws DataDirRefused {
+    private Path freeName() throws DataDirException {
         for (int number = 1; number <= MAX_ASIDE; number++) {
             Path candidate = dataDir.file(ASIDE_PREFIX + number);
             if (Files.notExists(candidate, LinkOption.NOFOLLOW_LINKS)) {
                 return candidate;
             }
         }
-        throw new DataDirRefused(
+        throw new DataDirException(
                 "cannot set aside "
                         + file
                         + ": "

@@ -32,7 +32,7 @@ final class Driver implements ResidentProgram {
 
     private final String name;
     private final Duration replyTimeout;
-    private final List<Order> orders = new ArrayList<>();
+    private final List<Directive> orders = new ArrayList<>();
     private final DriverRequests requests = new DriverRequests();
     private final DriverHoldings held = new DriverHoldings();
     private final DriverLeases leases = new DriverLeases();
@@ -75,7 +75,7 @@ final class Driver implements ResidentProgram {
                         name,
                         replyTimeout,
                         request -> sendLine(requests.send(request, System.nanoTime())),
-                        fault -> orders.add(new Order.Replace(fault, false)));
+                        fault -> orders.add(new Directive.Replace(fault, false)));
     }
 
     /** Names who gets the events of this driver. */
@@ -141,25 +141,25 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
-    public Need demand() {
+    public Demand demand() {
         if (requests.isAnyUrgentWaiting()) {
-            return Need.RUN_NOW;
+            return Demand.RUN_NOW;
         }
         if (wanted.orElse(false) || !requests.isIdle()) {
-            return wasReady || requests.isAnyDownWaiting() ? Need.RUN_SOON : Need.RUN;
+            return wasReady || requests.isAnyDownWaiting() ? Demand.RUN_SOON : Demand.RUN;
         }
         boolean needless = wanted.isPresent() && held.isEmpty() && !will.isHandedOver();
-        return needless ? Need.NONE : Need.OPTIONAL;
+        return needless ? Demand.NONE : Demand.OPTIONAL;
     }
 
     @Override
     public void onHello(String words, long nowNanos) {
         leases.begin();
         will.begins(words);
-        askForClock(AnswerLimit.prompt(replyTimeout, false, nowNanos), nowNanos);
+        askForClock(ReplyDeadline.prompt(replyTimeout, false, nowNanos), nowNanos);
     }
 
-    private void askForClock(AnswerLimit limit, long nowNanos) {
+    private void askForClock(ReplyDeadline limit, long nowNanos) {
         nextClockNanos = Optional.empty();
         DriverRequest request = DriverRequest.of("clock", this::clockTold);
         requests.limit(request, limit);
@@ -167,7 +167,7 @@ final class Driver implements ResidentProgram {
     }
 
     private void sendLine(String line) {
-        orders.add(new Order.Tell(line));
+        orders.add(new Directive.Send(line));
     }
 
     private void clockTold(DriverMessage.Answer answer) {
@@ -178,14 +178,14 @@ final class Driver implements ResidentProgram {
         if (!answer.ok() || !leases.clockTold(answer.rest(), now)) {
             // A driver that does not know its leases would hold its data for ever.
             String fault = "does not tell its clock: " + DriverMessage.shown(answer.rest());
-            orders.add(new Order.Replace(fault, false));
+            orders.add(new Directive.Replace(fault, false));
             return;
         }
         nextClockNanos = Optional.of(now + (held.isEmpty() ? IDLE_PAUSE.toNanos() : pause(now)));
         if (!ready) {
             ready = true;
             wasReady = true;
-            orders.add(new Order.Ready());
+            orders.add(new Directive.Ready());
             guardLine.ifPresent(this::sendLine);
             leases.all(now)
                     .forEach(this::sendLine); // A renewal comes before the alive that needs it.
@@ -222,18 +222,18 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
-    public List<Order> due(long nowNanos, String trouble) {
-        Optional<Order> replace = requests.overdue(nowNanos, trouble);
+    public List<Directive> due(long nowNanos, String trouble) {
+        Optional<Directive> replace = requests.overdue(nowNanos, trouble);
         replace.ifPresent(orders::add);
         if (nextClockNanos.filter(at -> nowNanos - at >= 0).isPresent()) {
             // A driver that hangs is killed, because its data must be released before the lease
             // ends.
-            askForClock(AnswerLimit.prompt(answerLimit, true, nowNanos), nowNanos);
+            askForClock(ReplyDeadline.prompt(answerLimit, true, nowNanos), nowNanos);
         }
         while (ready && replace.isEmpty() && requests.isAnyWaiting()) {
             send(requests.next(), nowNanos);
         }
-        List<Order> due = List.copyOf(orders);
+        List<Directive> due = List.copyOf(orders);
         orders.clear();
         return due;
     }

@@ -179,7 +179,7 @@ final class DriverLastWill {
         next = Optional.empty();
         if (isAddressed()) {
             DriverRequest request = DriverRequest.of("nowill", this::takeBackAnswered);
-            request.limits().add(AnswerLimit.prompt(replyTimeout, false, System.nanoTime()));
+            request.limits().add(ReplyDeadline.prompt(replyTimeout, false, System.nanoTime()));
             asks.accept(request);
         }
     }

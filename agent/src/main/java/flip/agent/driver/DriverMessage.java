@@ -89,7 +89,7 @@ public sealed interface DriverMessage {
     record Echo() implements DriverMessage {}
 
     /** Line that is in no protocol. */
-    record Strange(String line) implements DriverMessage {}
+    record Unknown(String line) implements DriverMessage {}
 
     int MAX_SHOWN_LENGTH = 200;
 
@@ -154,7 +154,7 @@ public sealed interface DriverMessage {
                 return syntax.message().apply(matcher);
             }
         }
-        return new Strange(line);
+        return new Unknown(line);
     }
 
     private static long number(Matcher line) {

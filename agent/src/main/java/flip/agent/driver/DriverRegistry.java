@@ -1,11 +1,11 @@
 package flip.agent.driver;
 
 import flip.agent.script.ProcessThreads;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class DriverRegistry implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
-    private final ScriptFolders folders;
+    private final ScriptResolver folders;
     private final Path dataDir;
     private final DriverTimeouts timeouts;
     private final ProcessThreads threads = new ProcessThreads("flip-drivers");
@@ -36,11 +36,11 @@ public final class DriverRegistry implements AutoCloseable {
     private final Map<String, Supervisor<Driver>> drivers = new TreeMap<>();
 
     /** Drivers that should run. Empty until the first call of {@link #use}. */
-    private Optional<Wish> wish = Optional.empty();
+    private Optional<DriverDemand> wish = Optional.empty();
 
     private Consumer<Event> node = event -> {};
 
-    private record Wish(Set<String> names, Duration answerLimit) {
+    private record DriverDemand(Set<String> names, Duration answerLimit) {
         void tell(String name, Supervisor<Driver> driver) {
             driver.update(it -> it.setWanted(names.contains(name), answerLimit));
         }
@@ -52,11 +52,11 @@ public final class DriverRegistry implements AutoCloseable {
      * @param folders folders in which drivers are searched, like scripts
      * @param dataDir folder of the lock files
      */
-    public DriverRegistry(ScriptFolders folders, Path dataDir) {
+    public DriverRegistry(ScriptResolver folders, Path dataDir) {
         this(folders, dataDir, DriverTimeouts.DEFAULT);
     }
 
-    DriverRegistry(ScriptFolders folders, Path dataDir, DriverTimeouts timeouts) {
+    DriverRegistry(ScriptResolver folders, Path dataDir, DriverTimeouts timeouts) {
         this.folders = folders;
         this.dataDir = dataDir;
         this.timeouts = timeouts;
@@ -68,7 +68,7 @@ public final class DriverRegistry implements AutoCloseable {
      * @param answerLimit time after which a ready driver that does not answer counts as hung
      */
     public synchronized void use(Set<String> names, Duration answerLimit) {
-        Wish next = new Wish(Set.copyOf(names), answerLimit);
+        DriverDemand next = new DriverDemand(Set.copyOf(names), answerLimit);
         wish = Optional.of(next);
         names.forEach(this::named);
         drivers.forEach(next::tell);
@@ -76,8 +76,8 @@ public final class DriverRegistry implements AutoCloseable {
 
     /** Tells the guard in force to the driver of jobs, if {@link #use} has ever named it. */
     public synchronized void setJobGuard(Duration guard) {
-        if (drivers.containsKey(Tool.JOBS)) {
-            named(Tool.JOBS).update(it -> it.guard(guard));
+        if (drivers.containsKey(ResourceAgent.JOBS)) {
+            named(ResourceAgent.JOBS).update(it -> it.guard(guard));
         }
     }
 

@@ -14,7 +14,7 @@ final class DriverRequest {
     private final Optional<Run> run;
     private final String text;
     private final Consumer<DriverMessage.Answer> answered;
-    private final List<AnswerLimit> limits = new ArrayList<>(1);
+    private final List<ReplyDeadline> limits = new ArrayList<>(1);
 
     /** Time limit of an urgent run, counted from when it is sent. */
     private Optional<Duration> urgentLimit;
@@ -79,21 +79,21 @@ final class DriverRequest {
         return text;
     }
 
-    List<AnswerLimit> limits() {
+    List<ReplyDeadline> limits() {
         return limits;
     }
 
     /** Begins the limit of an urgent request, when it is sent or when it becomes urgent. */
     void limitUrgent(long nowNanos) {
         if (isUrgent()) {
-            limits.removeIf(AnswerLimit::isAtOnce);
-            limits.add(AnswerLimit.ofRun(urgentLimit.get(), true, nowNanos));
+            limits.removeIf(ReplyDeadline::isAtOnce);
+            limits.add(ReplyDeadline.ofRun(urgentLimit.get(), true, nowNanos));
         }
     }
 
     /** Prepares the request for the next process, which may use the whole limit of the run. */
     void sendAgain() {
-        limits.removeIf(AnswerLimit::isAtOnce);
+        limits.removeIf(ReplyDeadline::isAtOnce);
         urgentLimit = Optional.empty();
     }
 

@@ -1,7 +1,7 @@
 package flip.agent.driver;
 
 import com.google.common.collect.Lists;
-import flip.agent.driver.ResidentProgram.Order;
+import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.script.ScriptRunner;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -50,7 +50,7 @@ final class DriverRequests {
     /** Adds a run that waits until the driver is ready. The limit counts from now. */
     void add(DriverRequest request, Duration limit, long nowNanos) {
         waiting.add(request);
-        limit(request, AnswerLimit.ofRun(limit, false, nowNanos));
+        limit(request, ReplyDeadline.ofRun(limit, false, nowNanos));
     }
 
     /** Removes the request that has waited longest, and returns it. */
@@ -67,12 +67,12 @@ final class DriverRequests {
     }
 
     /** Sets a further limit for a request. */
-    void limit(DriverRequest request, AnswerLimit limit) {
+    void limit(DriverRequest request, ReplyDeadline limit) {
         request.limits().add(limit);
         lookFor(limit);
     }
 
-    private void lookFor(AnswerLimit limit) {
+    private void lookFor(ReplyDeadline limit) {
         if (limit.lookNanos() - dueNanos < 0) {
             dueNanos = limit.lookNanos();
         }
@@ -99,7 +99,7 @@ final class DriverRequests {
         request.ifPresent(
                 it -> {
                     it.limits().clear();
-                    limit(it, AnswerLimit.ofRun(grace, true, nowNanos));
+                    limit(it, ReplyDeadline.ofRun(grace, true, nowNanos));
                 });
         return unsent.isPresent() || request.isPresent();
     }
@@ -129,7 +129,7 @@ final class DriverRequests {
      * Fails the requests that have waited too long, with that reason. Returns what to do with a
      * driver that owes an answer for too long.
      */
-    Optional<Order> overdue(long nowNanos, String trouble) {
+    Optional<Directive> overdue(long nowNanos, String trouble) {
         if (nowNanos - dueNanos < 0) {
             return Optional.empty();
         }
@@ -138,19 +138,19 @@ final class DriverRequests {
                 waiting.stream().filter(each -> !over(each, false, nowNanos).isEmpty()).toList();
         waiting.removeAll(expired);
         expired.forEach(request -> request.failUnasked(trouble));
-        List<AnswerLimit> over = new ArrayList<>();
+        List<ReplyDeadline> over = new ArrayList<>();
         boolean isRunBefore = false;
         for (DriverRequest request : sent.values()) {
             over.addAll(over(request, isRunBefore, nowNanos));
             isRunBefore |= request.isRun();
         }
         return over.stream()
-                .max(Comparator.comparing(AnswerLimit::isAtOnce))
-                .map(AnswerLimit::replace);
+                .max(Comparator.comparing(ReplyDeadline::isAtOnce))
+                .map(ReplyDeadline::replace);
     }
 
-    private List<AnswerLimit> over(DriverRequest request, boolean isRunBefore, long nowNanos) {
-        List<AnswerLimit> over =
+    private List<ReplyDeadline> over(DriverRequest request, boolean isRunBefore, long nowNanos) {
+        List<ReplyDeadline> over =
                 request.limits().stream()
                         .filter(limit -> limit.isOver(isRunBefore, nowNanos))
                         .toList();

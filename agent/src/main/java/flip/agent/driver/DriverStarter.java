@@ -1,11 +1,11 @@
 package flip.agent.driver;
 
-import flip.agent.disk.DataDirRefused;
+import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.os.FileAccess;
 import flip.agent.os.TemporaryFolder;
-import flip.agent.script.ScriptFolders;
-import flip.agent.script.ScriptFolders.Found;
+import flip.agent.script.ScriptResolver;
+import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.StartFailure;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -33,7 +33,7 @@ public final class DriverStarter {
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final String name;
-    private final ScriptFolders folders;
+    private final ScriptResolver folders;
     private final Path dataDir;
 
     /**
@@ -41,7 +41,7 @@ public final class DriverStarter {
      */
     private Optional<Path> elsewhere = Optional.empty();
 
-    public DriverStarter(String name, ScriptFolders folders, Path dataDir) {
+    public DriverStarter(String name, ScriptResolver folders, Path dataDir) {
         this.name = name;
         this.folders = folders;
         this.dataDir = dataDir.toAbsolutePath();
@@ -70,7 +70,7 @@ public final class DriverStarter {
 
     private Path program() throws IOException {
         Found found = folders.find(name);
-        if (found instanceof Found.Nothing nothing) {
+        if (found instanceof Found.Missing nothing) {
             throw new IOException(nothing.reason());
         }
         return ((Found.Script) found).file();
@@ -153,7 +153,7 @@ public final class DriverStarter {
     private void makePrivate(Path lock) {
         try {
             new SideFile(lock).makePrivate();
-        } catch (DataDirRefused e) {
+        } catch (DataDirException e) {
             log.warn("other users may be able to block driver {}: {}", name, e.getMessage());
         }
     }

@@ -8,7 +8,7 @@ import java.util.List;
  */
 public interface ResidentProgram {
     /** Whether a process should run. */
-    enum Need {
+    enum Demand {
         /** A process that runs should end. */
         NONE,
         /** A process that runs may stay, but none is started. */
@@ -21,12 +21,12 @@ public interface ResidentProgram {
     }
 
     /** Something that the supervisor should do with the process. */
-    sealed interface Order {
+    sealed interface Directive {
         /** Writes one line to the process. */
-        record Tell(String line) implements Order {}
+        record Send(String line) implements Directive {}
 
         /** Notes that the process may be asked for everything. */
-        record Ready() implements Order {}
+        record Ready() implements Directive {}
 
         /**
          * Replaces the process by another one.
@@ -34,10 +34,10 @@ public interface ResidentProgram {
          * @param fault what the process does wrong, such as "does not answer"
          * @param atOnce whether it is killed without time to end by itself
          */
-        record Replace(String fault, boolean atOnce) implements Order {}
+        record Replace(String fault, boolean atOnce) implements Directive {}
     }
 
-    Need demand();
+    Demand demand();
 
     /** Called when a new process has said hello. The words say what it can do. */
     void onHello(String words, long nowNanos);
@@ -50,7 +50,7 @@ public interface ResidentProgram {
      *
      * @param trouble why no process is ready, for requests that have waited too long
      */
-    List<Order> due(long nowNanos, String trouble);
+    List<Directive> due(long nowNanos, String trouble);
 
     /** Returns when {@link #due} has something to do at the latest, on {@link System#nanoTime}. */
     long dueNanos();

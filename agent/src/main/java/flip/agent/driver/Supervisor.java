@@ -1,7 +1,7 @@
 package flip.agent.driver;
 
-import flip.agent.driver.ResidentProgram.Need;
-import flip.agent.driver.ResidentProgram.Order;
+import flip.agent.driver.ResidentProgram.Demand;
+import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.os.TextSanitizer;
 import flip.agent.script.Deadline;
 import flip.agent.script.ProcessThreads;
@@ -160,14 +160,14 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
                     false);
         }
         program.due(now, trouble).forEach(order -> carryOut(order, now));
-        Need need = program.demand();
+        Demand need = program.demand();
         if (process.isPresent()) {
             process.get().flush();
             endIfNeeded(need);
         }
         long due = program.dueNanos();
-        boolean starts = process.isEmpty() && !trying && need.compareTo(Need.RUN) >= 0;
-        long startNanos = goneNanos + backoff.pause(need != Need.RUN).toNanos();
+        boolean starts = process.isEmpty() && !trying && need.compareTo(Demand.RUN) >= 0;
+        long startNanos = goneNanos + backoff.pause(need != Demand.RUN).toNanos();
         if (phase == Phase.STARTING) {
             due = earlier(due, helloNanos);
         } else if (starts && startNanos - now > 0) {
@@ -184,15 +184,15 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         return nanos - others < 0 ? nanos : others;
     }
 
-    private void carryOut(Order order, long now) {
+    private void carryOut(Directive order, long now) {
         if (phase == Phase.ENDING) {
             return; // An order before this one ended the process.
         }
-        if (order instanceof Order.Tell line) {
+        if (order instanceof Directive.Send line) {
             if (process.isPresent() && !process.get().send(line.line())) {
                 replace("does not read what it is told", false);
             }
-        } else if (order instanceof Order.Replace replace) {
+        } else if (order instanceof Directive.Replace replace) {
             replace(replace.fault(), replace.atOnce());
         } else {
             phase = Phase.READY;
@@ -227,10 +227,10 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         process.ifPresent(DriverProcess::kill);
     }
 
-    private void endIfNeeded(Need need) {
-        if (need == Need.NONE && phase != Phase.ENDING) {
+    private void endIfNeeded(Demand need) {
+        if (need == Demand.NONE && phase != Phase.ENDING) {
             end(name + " was not needed any more, and ends", false);
-        } else if (need == Need.RUN_NOW && phase == Phase.ENDING && !urgent) {
+        } else if (need == Demand.RUN_NOW && phase == Phase.ENDING && !urgent) {
             kill();
         }
     }

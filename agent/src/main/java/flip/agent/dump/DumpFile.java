@@ -63,13 +63,13 @@ final class DumpFile {
      * Reads a dump, and returns its heading.
      *
      * @param reader takes each step; returns false when no more are needed
-     * @throws DumpRefused when the dump cannot be read to that point
+     * @throws DumpFormatException when the dump cannot be read to that point
      */
-    static Heading read(Path file, Predicate<Step> reader) throws DumpRefused {
+    static Heading read(Path file, Predicate<Step> reader) throws DumpFormatException {
         return new DumpFile(file).read(reader);
     }
 
-    private Heading read(Predicate<Step> reader) throws DumpRefused {
+    private Heading read(Predicate<Step> reader) throws DumpFormatException {
         try (BufferedReader in =
                 new BufferedReader(
                         new InputStreamReader(
@@ -77,21 +77,22 @@ final class DumpFile {
                                 StandardCharsets.UTF_8))) {
             String format = line(in);
             if (!format.equals(FORMAT)) {
-                throw new DumpRefused(
+                throw new DumpFormatException(
                         "%s begins with \"%s\", and not with \"%s\": use the version of flip that wrote it"
                                 .formatted(file, format, FORMAT));
             }
-            Heading heading = new LineWords(line(in)).next(Heading.class);
+            Heading heading = new DumpLineCodec(line(in)).next(Heading.class);
             steps(in, heading, reader);
             return heading;
         } catch (EOFException e) {
-            throw new DumpRefused(file + " is cut off after line " + lines + ": copy it again", e);
+            throw new DumpFormatException(
+                    file + " is cut off after line " + lines + ": copy it again", e);
         } catch (ZipException | IllegalArgumentException e) {
-            throw new DumpRefused(
+            throw new DumpFormatException(
                     file + " is not a dump, or is damaged at line " + lines + ": " + e.getMessage(),
                     e);
         } catch (IOException e) {
-            throw new DumpRefused(file + " cannot be read: " + e, e);
+            throw new DumpFormatException(file + " cannot be read: " + e, e);
         }
     }
 
@@ -100,7 +101,7 @@ final class DumpFile {
         long count = 0;
         String line = line(in);
         while (!line.startsWith(END)) {
-            LineWords words = new LineWords(line);
+            DumpLineCodec words = new DumpLineCodec(line);
             Moment now = new Moment(heading.nodeStart().now().nanos() + words.next(Long.class));
             Event event = words.next(Event.class);
             List<String> asked = new ArrayList<>();

@@ -5,8 +5,8 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.systems.Node;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -33,7 +33,7 @@ public record NodeStart(
      * @throws IllegalArgumentException when the configuration in the persistent state cannot be
      *     read
      */
-    public Node node(Catalog file, CatalogReader reader) {
+    public Node node(ClusterSpec file, ClusterSpecReader reader) {
         return new Node(
                 self, file, reader, persistentState, new SplittableRandom(seed), now, Rules.ALL);
     }

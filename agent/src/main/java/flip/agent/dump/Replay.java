@@ -8,7 +8,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.Node;
 import flip.systems.World;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpecReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.function.Function;
  */
 public final class Replay {
     private final Path file;
-    private final Function<ServerId, CatalogReader> readers;
+    private final Function<ServerId, ClusterSpecReader> readers;
     private final boolean everything;
     private final Consumer<String> out;
     private final List<WorldCall> calls = new ArrayList<>();
@@ -51,7 +51,7 @@ public final class Replay {
      */
     public Replay(
             Path file,
-            Function<ServerId, CatalogReader> readers,
+            Function<ServerId, ClusterSpecReader> readers,
             boolean everything,
             Consumer<String> out) {
         this.file = file;
@@ -61,7 +61,7 @@ public final class Replay {
     }
 
     /** Replays the dump to its end, or to the first difference. */
-    public Verdict run() throws DumpRefused {
+    public Verdict run() throws DumpFormatException {
         // Reads the whole dump first, so that nothing is printed of a damaged one.
         begin(DumpFile.read(file, step -> true));
         DumpFile.read(file, this::step);
@@ -74,7 +74,7 @@ public final class Replay {
         return verdict;
     }
 
-    private void begin(Heading heading) throws DumpRefused {
+    private void begin(Heading heading) throws DumpFormatException {
         NodeStart nodeStart = heading.nodeStart();
         start = nodeStart.now();
         out.accept(
@@ -98,11 +98,11 @@ public final class Replay {
                             + " steps are missing: the others are printed, but not compared");
             return;
         }
-        CatalogReader reader = readers.apply(nodeStart.self());
+        ClusterSpecReader reader = readers.apply(nodeStart.self());
         try {
             node = Optional.of(nodeStart.node(reader.read(nodeStart.configuration()), reader));
         } catch (IllegalArgumentException e) {
-            throw new DumpRefused(
+            throw new DumpFormatException(
                     file
                             + " begins with a configuration that this version of flip cannot read: "
                             + e.getMessage(),

@@ -23,17 +23,17 @@ final class StepBuffer {
 
     private final int limitBytes;
     private final Deque<Closed> closed = new ArrayDeque<>();
-    private Piece open = new Piece();
+    private Chunk open = new Chunk();
     private int closedBytes;
     private long missing;
 
     /** One piece, which takes text until that is closed. */
-    private static final class Piece {
+    private static final class Chunk {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final PrintWriter text;
         private long steps;
 
-        Piece() {
+        Chunk() {
             try {
                 text =
                         new PrintWriter(
@@ -79,7 +79,7 @@ final class StepBuffer {
         open.text.close();
         closed.addLast(new Closed(open.bytes, open.steps));
         closedBytes += open.bytes.size();
-        open = new Piece();
+        open = new Chunk();
         while (closedBytes > limitBytes) {
             Closed oldest = closed.removeFirst();
             closedBytes -= oldest.bytes.size();
@@ -109,7 +109,7 @@ final class StepBuffer {
     }
 
     private static ByteArrayOutputStream compressed(Consumer<PrintWriter> text) {
-        Piece piece = new Piece();
+        Chunk piece = new Chunk();
         text.accept(piece.text);
         piece.text.close();
         return piece.bytes;

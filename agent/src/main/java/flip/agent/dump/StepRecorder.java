@@ -104,7 +104,7 @@ public final class StepRecorder {
     private void write(PrintWriter out, Step step) {
         Moment from = nodeStart.map(NodeStart::now).orElse(step.now());
         out.print(step.now().since(from).toNanos() + " ");
-        LineWords.write(step.event(), out);
+        DumpLineCodec.write(step.event(), out);
         out.print('\n');
         step.calls().forEach(call -> out.print(DumpFile.CALL_PREFIX + call.line() + "\n"));
     }
@@ -125,7 +125,8 @@ public final class StepRecorder {
                 out,
                 text -> {
                     text.print(DumpFile.FORMAT + "\n");
-                    LineWords.write(new Heading(version, cause, node, stepBuffer.missing()), text);
+                    DumpLineCodec.write(
+                            new Heading(version, cause, node, stepBuffer.missing()), text);
                     text.print('\n');
                 },
                 this::tail);

@@ -2,7 +2,7 @@ package flip.agent.health;
 
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
-import flip.agent.os.HostNames;
+import flip.agent.os.HostNameResolver;
 import flip.agent.os.Interfaces;
 import flip.systems.catalog.HealthCheck;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class BuiltInCheck {
                 case PROCESS -> unless(isRunning(), "no such process runs");
                 case PING ->
                         unless(
-                                HostNames.SYSTEM
+                                HostNameResolver.SYSTEM
                                         .lookUp(target)
                                         .get(0)
                                         .isReachable(

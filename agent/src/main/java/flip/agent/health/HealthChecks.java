@@ -1,10 +1,10 @@
 package flip.agent.health;
 
-import flip.agent.hooks.NodeAccess;
+import flip.agent.hooks.HookContext;
 import flip.membership.protocol.Fitness;
 import flip.systems.Event;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Revision;
@@ -33,24 +33,24 @@ public final class HealthChecks {
             new HttpsChecks(System.getenv().getOrDefault("FLIP_JAVA_OPTIONS", ""));
     private boolean begun;
     private Revision revision = Revision.FIRST;
-    private final NodeAccess node;
+    private final HookContext node;
 
-    public HealthChecks(NodeAccess node) {
+    public HealthChecks(HookContext node) {
         this.node = node;
     }
 
-    /** Starts the checks of a catalog, and ends all others. Unchanged ones go on. */
-    public void use(Catalog catalog) {
+    /** Starts the checks of a cluster spec, and ends all others. Unchanged ones go on. */
+    public void use(ClusterSpec clusterSpec) {
         // An operator's failback ends the pause of a server that flapped.
         systems.forEach(
                 (system, health) -> {
-                    if (catalog.revision().hasFailbackSince(revision, system)) {
+                    if (clusterSpec.revision().hasFailbackSince(revision, system)) {
                         health.endPause();
                     }
                 });
-        revision = catalog.revision();
+        revision = clusterSpec.revision();
         Set<Key> ended = new HashSet<>(running.keySet());
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             for (HealthCheck check : spec.supervision().health()) {
                 Key key = new Key(spec.name(), check);
                 if (spec.servers().contains(node.self())) {

@@ -1,6 +1,6 @@
 package flip.agent.health;
 
-import flip.agent.os.HostNames;
+import flip.agent.os.HostNameResolver;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,7 +60,7 @@ final class HttpGet {
 
     /** An interrupt closes the socket of a channel, unlike a plain one. */
     static Socket connect(URI url, int port) throws IOException {
-        InetAddress address = HostNames.SYSTEM.lookUp(url.getHost()).get(0);
+        InetAddress address = HostNameResolver.SYSTEM.lookUp(url.getHost()).get(0);
         return SocketChannel.open(new InetSocketAddress(address, port)).socket();
     }
 

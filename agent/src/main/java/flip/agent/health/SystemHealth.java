@@ -31,7 +31,7 @@ final class SystemHealth {
     /** Findings of the sources that do not find this server fit. */
     private final Map<Object, Event.Checked> findings = new LinkedHashMap<>();
 
-    private final FlapPause flapPause = new FlapPause();
+    private final FlapDamping flapPause = new FlapDamping();
     private Future<?> pauseEnd = CompletableFuture.completedFuture(null);
     private Optional<Event.Checked> told = Optional.empty();
     private boolean hasFailed;

@@ -22,10 +22,10 @@ final class ChangeHooks {
     private final Map<String, Map<DatumName, List<ServerId>>> waiting = new TreeMap<>();
 
     private final Set<String> running = new HashSet<>();
-    private final NodeAccess node;
+    private final HookContext node;
     private final Predicate<DatumName> isHeld;
 
-    ChangeHooks(NodeAccess node, Predicate<DatumName> isHeld) {
+    ChangeHooks(HookContext node, Predicate<DatumName> isHeld) {
         this.node = node;
         this.isHeld = isHeld;
     }

@@ -31,9 +31,9 @@ final class DatumChecks {
     /** Those numbers for which a check runs or waits. */
     private final Set<Long> planned = new HashSet<>();
 
-    private final NodeAccess node;
+    private final HookContext node;
 
-    DatumChecks(NodeAccess node) {
+    DatumChecks(HookContext node) {
         this.node = node;
     }
 

@@ -29,7 +29,7 @@ import java.util.concurrent.Future;
  * and listeners. Only on the event loop.
  */
 public final class Hooks {
-    private final NodeAccess node;
+    private final HookContext node;
     private final DatumChecks checks;
     private final ChangeHooks changes;
     private final Map<Long, Run> runs = new HashMap<>();
@@ -42,7 +42,7 @@ public final class Hooks {
 
     private Optional<Plan> told = Optional.empty();
 
-    public Hooks(NodeAccess node) {
+    public Hooks(HookContext node) {
         this.node = node;
         checks = new DatumChecks(node);
         changes = new ChangeHooks(node, held::contains);

@@ -5,14 +5,14 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.os.Threads;
-import flip.agent.script.ScriptFolders;
-import flip.agent.script.ScriptFolders.Found;
+import flip.agent.script.ScriptResolver;
+import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.ServerId;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.SystemSpec;
@@ -42,8 +42,8 @@ public final class ProgramRunner implements AutoCloseable {
     private static final int SWEEP_BATCH_SIZE = 10;
 
     private final BlockingQueue<Long> endedChecks = new LinkedBlockingQueue<>();
-    private final ScriptFolders offered;
-    private final ScriptFolders all;
+    private final ScriptResolver offered;
+    private final ScriptResolver all;
     private final ServerId self;
     private final Path file;
     private long fileChangedMillis;
@@ -60,13 +60,13 @@ public final class ProgramRunner implements AutoCloseable {
      * @param file the configuration. It is read again for unknown words, because another server may
      *     have been reloaded first
      */
-    public ProgramRunner(ScriptFolders offered, Settings settings, Path file) {
+    public ProgramRunner(ScriptResolver offered, Settings settings, Path file) {
         this.file = file;
         this.offered = offered;
-        all = new ScriptFolders(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
+        all = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
         self = settings.self();
         workingDirectory = settings.dataDir();
-        offer(settings.catalog());
+        offer(settings.clusterSpec());
     }
 
     private void readFileIfChanged() {
@@ -75,13 +75,13 @@ public final class ProgramRunner implements AutoCloseable {
             if (changed != fileChangedMillis
                     && ConfigurationFile.read(file, new LocalIdSource.Named(self.value()), false)
                             instanceof ReadResult.Accepted read) {
-                offer(read.settings().catalog());
+                offer(read.settings().clusterSpec());
             }
             fileChangedMillis = changed;
         }
     }
 
-    private void offer(Catalog own) {
+    private void offer(ClusterSpec own) {
         for (SystemSpec spec : own.systems().values()) {
             inOwnFile.addAll(spec.supervision().programs());
         }
@@ -90,7 +90,7 @@ public final class ProgramRunner implements AutoCloseable {
     /** Looks for the file of a program. This may wait for a disk. */
     public Found find(Program program) {
         return whyNotOffered(program)
-                .<Found>map(Found.Nothing::new)
+                .<Found>map(Found.Missing::new)
                 .orElseGet(() -> all.find(program.name()));
     }
 

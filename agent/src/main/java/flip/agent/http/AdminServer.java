@@ -1,6 +1,6 @@
 package flip.agent.http;
 
-import flip.agent.api.AdminSource;
+import flip.agent.api.AdminService;
 import flip.agent.os.Threads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -68,8 +68,10 @@ public final class AdminServer implements AutoCloseable {
      * Listens at the first path that works. Logs a line when that is not the first of the list. The
      * last path is trusted: it is in data_dir, which has checks of its own.
      */
-    public static AdminServer bind(List<Path> sockets, AdminSource source) throws AdminRefused {
-        AdminRefused refused = new AdminRefused("no path is set for the management socket");
+    public static AdminServer bind(List<Path> sockets, AdminService source)
+            throws AdminBindException {
+        AdminBindException refused =
+                new AdminBindException("no path is set for the management socket");
         for (int at = 0; at < sockets.size(); at++) {
             Path socket = sockets.get(at);
             try {
@@ -79,7 +81,7 @@ public final class AdminServer implements AutoCloseable {
                     log.info("{}; meanwhile {} is used", refused.getMessage(), socket);
                 }
                 return server;
-            } catch (AdminRefused e) {
+            } catch (AdminBindException e) {
                 refused = e;
             }
         }
@@ -87,11 +89,11 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Listens at this path. */
-    public static AdminServer bind(Path socket, AdminSource source) throws AdminRefused {
+    public static AdminServer bind(Path socket, AdminService source) throws AdminBindException {
         return bind(List.of(socket), source);
     }
 
-    private static AdminServer listen(Path socket, AdminSource source) throws AdminRefused {
+    private static AdminServer listen(Path socket, AdminService source) throws AdminBindException {
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1, Threads.factory("flip-admin"), NioIoHandler.newFactory());
@@ -123,7 +125,7 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private static Channel listening(ServerBootstrap bootstrap, Path privatePath, Path socket)
-            throws AdminRefused {
+            throws AdminBindException {
         ChannelFuture binding = bootstrap.bind(UnixDomainSocketAddress.of(privatePath));
         if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())) {
             throw AdminSocket.refused(socket, "no answer within " + BIND_TIMEOUT);
@@ -159,8 +161,8 @@ public final class AdminServer implements AutoCloseable {
 
     /** Sets up each connection. Closes it at once when there are too many. */
     static final class Connections extends ChannelInitializer<Channel> {
-        private final AdminSource source;
-        private final UnreadAnswers unread = new UnreadAnswers();
+        private final AdminService source;
+        private final ResponseBacklog unread = new ResponseBacklog();
         private final AtomicInteger open = new AtomicInteger();
 
         /** The connection that may send large bodies, for as long as it is open. */
@@ -187,7 +189,7 @@ public final class AdminServer implements AutoCloseable {
             }
         }
 
-        Connections(AdminSource source) {
+        Connections(AdminService source) {
             this.source = source;
         }
 
@@ -203,7 +205,7 @@ public final class AdminServer implements AutoCloseable {
                     .addLast(new ReadTimeoutHandler(IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, 8192))
                     .addLast(new Bodies(channel))
-                    .addLast(new AdminRequests(source, unread));
+                    .addLast(new AdminRequestHandler(source, unread));
         }
     }
 }

@@ -29,9 +29,9 @@ final class AdminSocket {
      *
      * @param trusted an absolute path. The folders on the way to it are not checked
      */
-    static void prepare(Path socket, Path trusted) throws AdminRefused {
+    static void prepare(Path socket, Path trusted) throws AdminBindException {
         if (socket.toString().getBytes(StandardCharsets.UTF_8).length > Settings.MAX_SOCKET_BYTES) {
-            throw new AdminRefused(
+            throw new AdminBindException(
                     "the path "
                             + socket
                             + " is too long for the management socket; set admin.socket to one of"
@@ -46,7 +46,7 @@ final class AdminSocket {
                 throw refused(socket, "the folder " + folder + " cannot be written by this user");
             }
             removeStale(socket);
-        } catch (AdminRefused e) {
+        } catch (AdminBindException e) {
             throw e;
         } catch (IOException e) {
             throw refused(socket, reason(e));
@@ -88,7 +88,7 @@ final class AdminSocket {
      * Creates a private folder beside the socket. A new socket may be opened by everybody, so it is
      * made there, where nobody else gets at it.
      */
-    static Path privatePath(Path socket) throws AdminRefused {
+    static Path privatePath(Path socket) throws AdminBindException {
         Path folder =
                 socket.toAbsolutePath()
                         .resolveSibling("." + Long.toString(ProcessHandle.current().pid(), 36));
@@ -113,7 +113,7 @@ final class AdminSocket {
      *
      * @return an id that tells this socket from a later one at the same path
      */
-    static Object publish(Path privatePath, Path socket) throws AdminRefused {
+    static Object publish(Path privatePath, Path socket) throws AdminBindException {
         try {
             Files.setPosixFilePermissions(
                     privatePath, PosixFilePermissions.fromString("rw-------"));
@@ -126,7 +126,7 @@ final class AdminSocket {
     }
 
     /** Removes the private folder and what may be left in it. */
-    static void removePrivate(Path privatePath) throws AdminRefused {
+    static void removePrivate(Path privatePath) throws AdminBindException {
         try {
             Files.deleteIfExists(privatePath);
             Files.delete(privatePath.toAbsolutePath().getParent());
@@ -162,8 +162,8 @@ final class AdminSocket {
         }
     }
 
-    static AdminRefused refused(Path socket, String reason) {
-        return new AdminRefused(
+    static AdminBindException refused(Path socket, String reason) {
+        return new AdminBindException(
                 "cannot make the management socket "
                         + socket
                         + ": "

@@ -70,7 +70,7 @@ final class DatagramSockets {
 
     private final IoEventLoop loop;
     private final InetSocketAddress at;
-    private final PayloadIntake payloadIntake;
+    private final PacketHandler payloadIntake;
     private final NetworkEventLog counts;
     private final DatagramChannel shared;
     private final Map<InetSocketAddress, DatagramChannel> ofServers = new HashMap<>();
@@ -101,9 +101,9 @@ final class DatagramSockets {
     DatagramSockets(
             IoEventLoop loop,
             InetSocketAddress at,
-            PayloadIntake payloadIntake,
+            PacketHandler payloadIntake,
             NetworkEventLog counts)
-            throws BindRefused {
+            throws PortBindException {
         this.loop = loop;
         this.at = at;
         this.payloadIntake = payloadIntake;
@@ -119,7 +119,7 @@ final class DatagramSockets {
                                             .setOption(
                                                     StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
         } catch (IOException | UnsupportedOperationException e) {
-            throw BindRefused.of("udp", at, e);
+            throw PortBindException.of("udp", at, e);
         }
         source = at.getAddress();
         ofSource = shared;
@@ -274,7 +274,7 @@ final class DatagramSockets {
                         new NioSelectableChannelIoHandle<>(socket) {
                             @Override
                             protected void handle(DatagramChannel ready, SelectionKey key) {
-                                PayloadIntake.guarded(() -> read(ready, key)).run();
+                                PacketHandler.guarded(() -> read(ready, key)).run();
                             }
                         });
         registered.addListener(done -> registered.getNow().submit(NioIoOps.READ));

@@ -1,6 +1,6 @@
 package flip.agent.net;
 
-import flip.agent.net.PayloadReceiver.Way;
+import flip.agent.net.PayloadReceiver.Transport;
 import flip.agent.os.Threads;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -29,7 +29,7 @@ final class FrameOpener {
     private static final int BATCH_BYTES = 64 * 1024;
 
     private final Executor loop;
-    private final PayloadIntake payloadIntake;
+    private final PacketHandler payloadIntake;
     private final Deque<Frame> ofServers = new ArrayDeque<>();
     private final Deque<Frame> ofStrangers = new ArrayDeque<>();
     private final ThreadPoolExecutor thread =
@@ -54,7 +54,7 @@ final class FrameOpener {
         }
     }
 
-    FrameOpener(Executor loop, KeyRing keys, PayloadIntake payloadIntake) {
+    FrameOpener(Executor loop, KeyRing keys, PacketHandler payloadIntake) {
         this.loop = loop;
         this.opener = new Opener(keys);
         this.payloadIntake = payloadIntake;
@@ -124,7 +124,7 @@ final class FrameOpener {
 
     private void backOnTheLoop(Runnable task) {
         try {
-            loop.execute(PayloadIntake.guarded(task));
+            loop.execute(PacketHandler.guarded(task));
         } catch (RejectedExecutionException loopHasEnded) {
             close();
         }
@@ -136,7 +136,7 @@ final class FrameOpener {
                 open(batch.subList(at, batch.size()));
                 return;
             }
-            payloadIntake.opened(batch.get(at).from(), Way.CONNECTION, results.get(at));
+            payloadIntake.opened(batch.get(at).from(), Transport.CONNECTION, results.get(at));
         }
         open(nextBatch());
     }

@@ -141,7 +141,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
         Future<?> deadline =
                 channel.eventLoop()
                         .schedule(
-                                PayloadIntake.guarded(arrival::timedOut),
+                                PacketHandler.guarded(arrival::timedOut),
                                 timeout.toMillis(),
                                 TimeUnit.MILLISECONDS);
         channel.closeFuture()
@@ -212,7 +212,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (PayloadIntake.isNetworkError(cause)) {
+            if (PacketHandler.isNetworkError(cause)) {
                 end(NetworkEvent.CONNECTION_CUT);
             }
             channel.close();

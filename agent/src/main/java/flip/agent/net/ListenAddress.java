@@ -1,7 +1,7 @@
 package flip.agent.net;
 
 import com.google.common.net.InetAddresses;
-import flip.agent.os.HostNames;
+import flip.agent.os.HostNameResolver;
 import flip.agent.os.IpAddress;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -18,7 +18,7 @@ public final class ListenAddress {
      * writes it.
      */
     public static InetAddress of(String host) throws UnknownHostException {
-        List<InetAddress> found = HostNames.SYSTEM.lookUp(host);
+        List<InetAddress> found = HostNameResolver.SYSTEM.lookUp(host);
         if (IpAddress.isLiteral(host) || host.equals("localhost")) {
             return found.get(0);
         }
@@ -39,6 +39,6 @@ public final class ListenAddress {
                         && !own.isLoopbackAddress()
                         && !own.isLinkLocalAddress()
                         && (own instanceof Inet4Address || !(listening instanceof Inet4Address));
-        return usable && BindRefused.isOfThisHost(own) ? own : listening;
+        return usable && PortBindException.isOfThisHost(own) ? own : listening;
     }
 }

@@ -122,7 +122,7 @@ final class OutboundTransfers {
             underWay.put(this, connected.channel());
             Future<?> deadline =
                     loop.schedule(
-                            PayloadIntake.guarded(this::fail),
+                            PacketHandler.guarded(this::fail),
                             timeout.toMillis(),
                             TimeUnit.MILLISECONDS);
             connected.channel().closeFuture().addListener(closed -> deadline.cancel(false));
@@ -131,7 +131,7 @@ final class OutboundTransfers {
                         // If not even a socket could be opened, Netty calls this on a thread of its
                         // own.
                         if (!outcome.isSuccess()) {
-                            loop.execute(PayloadIntake.guarded(this::fail));
+                            loop.execute(PacketHandler.guarded(this::fail));
                         }
                     });
         }
@@ -161,7 +161,7 @@ final class OutboundTransfers {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (PayloadIntake.isNetworkError(cause)) {
+            if (PacketHandler.isNetworkError(cause)) {
                 fail();
             }
             ctx.close();

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 @FunctionalInterface
 public interface PayloadReceiver {
     /** Way by which a payload arrived. */
-    enum Way {
+    enum Transport {
         /** As a datagram, from the port on which the sender listens. */
         DATAGRAM,
         /** Over TCP, from a port that means nothing. */
@@ -21,5 +21,5 @@ public interface PayloadReceiver {
      * @param way by which the payload arrived
      * @param payload may be kept
      */
-    void received(InetSocketAddress from, Way way, byte[] payload);
+    void received(InetSocketAddress from, Transport way, byte[] payload);
 }

@@ -45,7 +45,7 @@ public final class SealedEndpoint implements AutoCloseable {
 
     private final EventLoop loop;
     private final InetSocketAddress at;
-    private final OwnAddress own;
+    private final LocalAddress own;
     private final NetworkEventLog counts = new NetworkEventLog(System::nanoTime, log::warn);
     private final Opener opener;
 
@@ -65,15 +65,15 @@ public final class SealedEndpoint implements AutoCloseable {
             KeyRing keys,
             PayloadReceiver payloadReceiver,
             Duration transferTimeout)
-            throws BindRefused {
+            throws PortBindException {
         this.loop = group.next();
         this.at = at;
-        this.own = new OwnAddress(at.getAddress(), BindRefused::isOfThisHost);
+        this.own = new LocalAddress(at.getAddress(), PortBindException::isOfThisHost);
         this.keys = keys;
         this.sealer = new Sealer(keys, new SecureRandom());
         this.opener = new Opener(keys);
         warmUp(sealer, opener);
-        PayloadIntake payloadIntake = new PayloadIntake(opener, payloadReceiver, counts);
+        PacketHandler payloadIntake = new PacketHandler(opener, payloadReceiver, counts);
         this.udp = new DatagramSockets((IoEventLoop) loop, at, payloadIntake, counts);
         this.frameOpener = new FrameOpener(loop, keys, payloadIntake);
         this.inboundTransfers =
@@ -83,7 +83,7 @@ public final class SealedEndpoint implements AutoCloseable {
 
         try {
             this.tcp = awaitBound("tcp", connections().bind(at));
-        } catch (BindRefused e) {
+        } catch (PortBindException e) {
             frameOpener.close();
             loop.submit(udp::close).awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
             throw e;
@@ -91,7 +91,7 @@ public final class SealedEndpoint implements AutoCloseable {
         long period = NetworkEventLog.PERIOD.toMillis();
         this.flushing =
                 loop.scheduleAtFixedRate(
-                        PayloadIntake.guarded(counts::flush),
+                        PacketHandler.guarded(counts::flush),
                         period,
                         period,
                         TimeUnit.MILLISECONDS);
@@ -106,7 +106,7 @@ public final class SealedEndpoint implements AutoCloseable {
             InetSocketAddress at,
             KeyRing keys,
             PayloadReceiver payloadReceiver)
-            throws BindRefused {
+            throws PortBindException {
         return bind(group, at, keys, payloadReceiver, TRANSFER_TIMEOUT);
     }
 
@@ -116,9 +116,9 @@ public final class SealedEndpoint implements AutoCloseable {
             KeyRing keys,
             PayloadReceiver payloadReceiver,
             Duration transferTimeout)
-            throws BindRefused {
+            throws PortBindException {
         if (at.isUnresolved()) {
-            throw BindRefused.of("udp", at, new IllegalArgumentException("no address"));
+            throw PortBindException.of("udp", at, new IllegalArgumentException("no address"));
         }
         return new SealedEndpoint(group, at, keys, payloadReceiver, transferTimeout);
     }
@@ -260,15 +260,15 @@ public final class SealedEndpoint implements AutoCloseable {
                 .childHandler(inboundTransfers);
     }
 
-    private Channel awaitBound(String protocol, ChannelFuture binding) throws BindRefused {
+    private Channel awaitBound(String protocol, ChannelFuture binding) throws PortBindException {
         if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())) {
             binding.channel().close();
-            throw BindRefused.of(
+            throw PortBindException.of(
                     protocol, at, new IllegalStateException("no answer within " + BIND_TIMEOUT));
         }
         Throwable cause = binding.cause();
         if (cause != null) {
-            throw BindRefused.of(protocol, at, cause);
+            throw PortBindException.of(protocol, at, cause);
         }
         return binding.channel();
     }

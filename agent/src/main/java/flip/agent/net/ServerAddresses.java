@@ -2,7 +2,7 @@ package flip.agent.net;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
-import flip.agent.os.HostNames;
+import flip.agent.os.HostNameResolver;
 import flip.agent.os.IpAddress;
 import flip.agent.os.Threads;
 import flip.membership.protocol.Message;
@@ -110,7 +110,7 @@ public final class ServerAddresses implements AutoCloseable {
 
     /** Looks up the address of one host, and waits for it. */
     static InetAddress lookUp(String host, boolean preferIpv4) throws UnknownHostException {
-        List<InetAddress> all = HostNames.SYSTEM.lookUp(host);
+        List<InetAddress> all = HostNameResolver.SYSTEM.lookUp(host);
         return all.stream()
                 .filter(address -> address instanceof Inet4Address == preferIpv4)
                 .findFirst()

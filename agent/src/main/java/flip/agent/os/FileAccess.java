@@ -112,12 +112,12 @@ public record FileAccess(Path path, int owner, int group, int mode) {
 
     /** Command that leaves no other user a way to change the file. */
     public String remedy() {
-        String chmod = "chmod go-w " + ShellWords.quoted(path);
+        String chmod = "chmod go-w " + ShellQuoting.quoted(path);
         return isForeign()
                 ? "chown -h "
                         + System.getProperty("user.name")
                         + " "
-                        + ShellWords.quoted(path)
+                        + ShellQuoting.quoted(path)
                         + " && "
                         + chmod
                 : chmod;

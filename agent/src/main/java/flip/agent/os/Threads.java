@@ -78,13 +78,13 @@ public final class Threads {
     }
 
     /** Runs tasks in order. If so many wait already, the oldest is dropped. */
-    public static Executor serialExecutor(int mostWaiting) {
+    public static Executor serialExecutor(int maxWaiting) {
         return new ThreadPoolExecutor(
                 1,
                 1,
                 0,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(mostWaiting),
+                new LinkedBlockingQueue<>(maxWaiting),
                 FACTORY,
                 new ThreadPoolExecutor.DiscardOldestPolicy());
     }

@@ -9,7 +9,7 @@ import flip.agent.script.ScriptRunner;
 import flip.plugin.Plugin;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -209,7 +209,7 @@ public final class Plugins {
     }
 
     private RunOutcome outcome(ScriptRun run) {
-        String name = run.script().substring(Tool.PLUGIN.length());
+        String name = run.script().substring(ResourceAgent.PLUGIN.length());
         String datum = run.arguments().get(0);
         String what = name + " " + run.environment().get(ScriptEnvironment.SYSTEM) + " " + datum;
         if (!(byName.get(name) instanceof Plugin.Driver driver)) {

@@ -5,7 +5,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.Move;
 import java.util.List;
 import java.util.Optional;
@@ -19,19 +19,19 @@ public interface ClusterAccess {
     /**
      * The last agreement that this server acts on.
      *
-     * @param catalog document that the view puts in force
+     * @param clusterSpec document that the view puts in force
      */
-    record Agreed(View view, Catalog catalog, boolean isLeased) {
+    record Agreed(View view, ClusterSpec clusterSpec, boolean isLeased) {
         public long revision() {
-            return catalog.configuration().version();
+            return clusterSpec.configuration().version();
         }
 
         public String text() {
-            return catalog.configuration().text();
+            return clusterSpec.configuration().text();
         }
 
         public long fileVersion() {
-            return catalog.configuration().file().version();
+            return clusterSpec.configuration().file().version();
         }
     }
 
@@ -39,13 +39,13 @@ public interface ClusterAccess {
     Optional<Agreed> agreed();
 
     /** Reason why that document would be refused now; empty when there is none. */
-    Optional<String> whyNot(Catalog next);
+    Optional<String> whyNot(ClusterSpec next);
 
     /** Proposes a document that was made from revision {@code base}. */
-    CompletableFuture<Notice.ProposalEnded> propose(long base, Catalog next);
+    CompletableFuture<Notice.ProposalEnded> propose(long base, ClusterSpec next);
 
     /** Tells the node what the own file has now. */
-    void fileRead(Catalog file);
+    void fileRead(ClusterSpec file);
 
     /** Returns whether all these data are held where they were to go. */
     boolean hasArrived(List<Move> moves);

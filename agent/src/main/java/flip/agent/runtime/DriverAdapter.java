@@ -14,9 +14,9 @@ import flip.systems.Event;
 import flip.systems.LastWillMessages;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class DriverAdapter {
     /** For each system, the driver that acquired its data here last, and the end of its lease. */
     private final TreeMap<String, Held> acquired = new TreeMap<>();
 
-    private Catalog catalog;
+    private ClusterSpec clusterSpec;
 
     private record Held(String driver, Moment until) {
         /**
@@ -73,7 +73,7 @@ final class DriverAdapter {
     /**
      * Makes the adapter.
      *
-     * @param settings with the catalog of the file, until {@link #use} names the one in force
+     * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
      */
     DriverAdapter(
@@ -83,23 +83,24 @@ final class DriverAdapter {
             Supplier<Moment> quorumLease) {
         this.drivers = drivers;
         this.self = settings.self();
-        this.catalog = settings.catalog();
+        this.clusterSpec = settings.clusterSpec();
         this.clock = clock;
         this.quorumLease = quorumLease;
-        use(catalog);
+        use(clusterSpec);
     }
 
-    /** Takes the catalog that is in force now. */
-    void use(Catalog inForce) {
-        catalog = inForce;
+    /** Takes the cluster spec that is in force now. */
+    void use(ClusterSpec inForce) {
+        clusterSpec = inForce;
         Set<String> named = new TreeSet<>();
-        for (SystemSpec spec : catalog.systems().values()) {
-            if (spec.servers().contains(self) && spec.tool() instanceof Tool.Driver driver) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
+            if (spec.servers().contains(self)
+                    && spec.resourceAgent() instanceof ResourceAgent.Driver driver) {
                 named.add(driver.named());
             }
         }
         drivers.use(named, answerLimit());
-        drivers.setJobGuard(catalog.configuration().timing().guard());
+        drivers.setJobGuard(clusterSpec.configuration().timing().guard());
     }
 
     /**
@@ -108,7 +109,7 @@ final class DriverAdapter {
      * hang is noticed before the lease ends, unless L - G is so short that the 100 ms apply.
      */
     private Duration answerLimit() {
-        Timing timing = catalog.configuration().timing();
+        Timing timing = clusterSpec.configuration().timing();
         Duration half = timing.pingTimeout().minus(timing.gossipInterval()).dividedBy(2);
         return Comparators.max(half, MIN_ANSWER_TIMEOUT);
     }
@@ -176,7 +177,7 @@ final class DriverAdapter {
         Moment now = clock.now();
         Moment due = Moment.FOREVER;
         for (Map.Entry<String, Held> entry : acquired.entrySet()) {
-            SystemSpec spec = catalog.systems().get(entry.getKey());
+            SystemSpec spec = clusterSpec.systems().get(entry.getKey());
             Held held = entry.getValue();
             if (spec != null && !held.isOver(now)) { // One that is over starts with an alive only.
                 DriverLease lease = lease(spec, now);
@@ -188,12 +189,12 @@ final class DriverAdapter {
 
     /** Renewal of a lease whose length the agent itself sets: when a third of it has passed. */
     private Moment ownDue(Held held) {
-        Duration length = catalog.configuration().timing().pingTimeout();
+        Duration length = clusterSpec.configuration().timing().pingTimeout();
         return held.until().minus(length.multipliedBy(2).dividedBy(3));
     }
 
     private DriverLease lease(SystemSpec spec, Moment now) {
-        ClusterConfig in = catalog.configuration();
+        ClusterConfig in = clusterSpec.configuration();
         return DriverLease.of(spec.policy(), in.timing(), quorumLease.get(), now);
     }
 
@@ -206,7 +207,7 @@ final class DriverAdapter {
     }
 
     private Held renewed(String system, Held held, Moment now) {
-        SystemSpec spec = catalog.systems().get(system);
+        SystemSpec spec = clusterSpec.systems().get(system);
         if (spec == null) {
             return held; // The system was removed, and its data are about to be released.
         }

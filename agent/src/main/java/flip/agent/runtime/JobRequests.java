@@ -41,7 +41,7 @@ final class JobRequests {
                 run.system(),
                 run.datum(),
                 run.verb(),
-                run.tool(),
+                run.resourceAgent(),
                 json,
                 run.environment(),
                 limit,

@@ -1,13 +1,13 @@
 package flip.agent.runtime;
 
-import flip.agent.address.HostLook;
-import flip.agent.address.NewAddresses;
+import flip.agent.address.DuplicateAddressDetector;
+import flip.agent.address.HostMonitor;
 import flip.agent.config.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
 import flip.agent.health.HealthChecks;
+import flip.agent.hooks.HookContext;
 import flip.agent.hooks.Hooks;
-import flip.agent.hooks.NodeAccess;
 import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
@@ -27,8 +27,8 @@ import flip.systems.NodeStatus;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.World;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogCache;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecCache;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -54,28 +54,28 @@ public final class NodeLoop implements World {
     private final DiskWriter disk;
     private final DriverAdapter driverAdapter;
     private final WatchAdapter watchAdapter;
-    private final NewAddresses newAddresses;
+    private final DuplicateAddressDetector duplicateDetector;
     private final NodeServices nodeServices;
-    private final RunStarter starter;
+    private final RunDispatcher starter;
     private final HealthChecks health;
     private final Hooks hooks;
-    private final MoveLog moves;
-    private final KeyMessages keyMessages;
+    private final MoveLogger moves;
+    private final KeyMessageHandler keyMessages;
     private final Inbox inbox;
     private final NodeTimer timer;
-    private final ClockWatch clockWatch;
+    private final ClockJumpDetector clockJumpDetector;
     private final World recorded;
     private final List<String> unsafe;
     private final CompletableFuture<NodeExit> nodeExit = new CompletableFuture<>();
-    private final NoticeLog notices = new NoticeLog();
+    private final NoticeLogger notices = new NoticeLogger();
     private Optional<SealedEndpoint> endpoint = Optional.empty();
 
-    /** Catalog in force; that of the file until a view and its configuration are known. */
-    private Catalog catalog;
+    /** Cluster spec in force; that of the file until a view and its configuration are known. */
+    private ClusterSpec clusterSpec;
 
     private boolean isInForce;
     private boolean over;
-    private volatile Optional<HostLook> hostLook = Optional.empty();
+    private volatile Optional<HostMonitor> hostMonitor = Optional.empty();
 
     /** Time left of the lease, as of the last step; for the threads of scripts. */
     private volatile Supplier<Duration> leaseLeft = () -> Duration.ZERO;
@@ -97,21 +97,23 @@ public final class NodeLoop implements World {
         this.timer = new NodeTimer(loop, clock, () -> guarded(this::tick));
         this.inbox = new Inbox(loop, event -> guarded(() -> pass(event)));
         this.clock = clock;
-        this.catalog = settings.catalog();
+        this.clusterSpec = settings.clusterSpec();
         this.addresses = addresses;
         this.unsafe = nodeServices.unsafe(settings);
         this.driverAdapter =
                 new DriverAdapter(nodeServices.drivers(), settings, clock, node::leaseUntil);
         this.watchAdapter =
                 new WatchAdapter(nodeServices.watch(), settings, clock, node::leaseUntil);
-        this.newAddresses = new NewAddresses(nodeServices.watch(), node::held);
+        this.duplicateDetector = new DuplicateAddressDetector(nodeServices.watch(), node::held);
         this.nodeServices = nodeServices;
-        this.starter = new RunStarter(this, nodeServices, driverAdapter, newAddresses, inbox);
-        this.moves = new MoveLog(node, settings.self());
-        NodeAccess access = nodeServices.access(settings.self(), this, moves::plan);
+        this.starter =
+                new RunDispatcher(this, nodeServices, driverAdapter, duplicateDetector, inbox);
+        this.moves = new MoveLogger(node, settings.self());
+        HookContext access = nodeServices.access(settings.self(), this, moves::plan);
         this.health = new HealthChecks(access);
         this.hooks = new Hooks(access);
-        this.keyMessages = nodeServices.keyMessages(settings.self(), this::catalog, this::transmit);
+        this.keyMessages =
+                nodeServices.keyMessages(settings.self(), this::clusterSpec, this::transmit);
         this.recorded = nodeServices.stepRecorder().recorded(this);
         this.disk =
                 new DiskWriter(
@@ -119,7 +121,8 @@ public final class NodeLoop implements World {
                         loop,
                         number -> guarded(() -> dispatch(new Event.Persisted(number))),
                         nodeServices.broken());
-        this.clockWatch = new ClockWatch(clock, () -> execute(() -> dispatch(new Event.Ticked())));
+        this.clockJumpDetector =
+                new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
     }
 
     /** Completed when the node has ended. */
@@ -133,8 +136,8 @@ public final class NodeLoop implements World {
                 () -> {
                     endpoint = Optional.of(bound);
                     nodeServices.watch().setEventListener(this::submit);
-                    health.use(catalog);
-                    lookForCatalog(); // A view may have been agreed before a restart.
+                    health.use(clusterSpec);
+                    refreshClusterSpec(); // A view may have been agreed before a restart.
                     dispatch(new Event.Ticked());
                     nodeServices.drivers().setListener(this::submit);
                 });
@@ -151,7 +154,7 @@ public final class NodeLoop implements World {
     }
 
     /** Takes a payload from the network. Only on the event loop. */
-    void received(InetSocketAddress from, PayloadReceiver.Way way, byte[] payload) {
+    void received(InetSocketAddress from, PayloadReceiver.Transport way, byte[] payload) {
         guarded(
                 () -> {
                     try {
@@ -159,7 +162,7 @@ public final class NodeLoop implements World {
                         if (endpoint.isEmpty() || keyMessages.take(message)) {
                             return;
                         }
-                        if (way == PayloadReceiver.Way.DATAGRAM) {
+                        if (way == PayloadReceiver.Transport.DATAGRAM) {
                             // First, because the answer needs the address.
                             addresses.received(from, message);
                         }
@@ -179,11 +182,11 @@ public final class NodeLoop implements World {
         return node.leaseUntil().isAfter(clock.now());
     }
 
-    NoticeLog notices() {
+    NoticeLogger notices() {
         return notices;
     }
 
-    KeyMessages keyMessages() {
+    KeyMessageHandler keyMessages() {
         return keyMessages;
     }
 
@@ -210,9 +213,9 @@ public final class NodeLoop implements World {
         return node.view();
     }
 
-    /** Catalog in force, or that of the file until it is known. Only on the event loop. */
-    public Catalog catalog() {
-        return catalog;
+    /** Cluster spec in force, or that of the file until it is known. Only on the event loop. */
+    public ClusterSpec clusterSpec() {
+        return clusterSpec;
     }
 
     /** Cuts the node off from all events. Only on the event loop. */
@@ -220,7 +223,7 @@ public final class NodeLoop implements World {
         over = true;
         timer.cancel();
         health.stop();
-        clockWatch.close();
+        clockJumpDetector.close();
     }
 
     /** The port. The node takes no step before there is one. */
@@ -249,7 +252,7 @@ public final class NodeLoop implements World {
         step(event);
         if (event instanceof Event.DriverEnded ended) {
             nodeServices.drivers().acknowledgeExit(ended.driver());
-            hostLook.ifPresent(HostLook::changed);
+            hostMonitor.ifPresent(HostMonitor::changed);
         }
         driverAdapter.renew();
         watchAdapter.renew();
@@ -260,7 +263,7 @@ public final class NodeLoop implements World {
 
     /** Ends all leases if the clock has stood still while time went on. */
     private void compareClocks() {
-        long guardNanos = catalog.configuration().timing().guard().toNanos();
+        long guardNanos = clusterSpec.configuration().timing().guard().toNanos();
         if (clock.wallRanAhead(Duration.ofNanos(guardNanos / 2))) {
             // This may be a copy of a virtual machine, or one that was reset.
             bound().renewSalt();
@@ -277,7 +280,7 @@ public final class NodeLoop implements World {
         long epoch = view().epoch();
         node.step(now, event, recorded);
         leaseLeft = clock.left(node.leaseUntil());
-        lookForCatalog();
+        refreshClusterSpec();
         // After the write of the state has begun. To seal and send takes a good part of its time.
         unsent.forEach(Runnable::run);
         unsent.clear();
@@ -285,7 +288,7 @@ public final class NodeLoop implements World {
         if (view().epoch() != epoch) {
             // By now, addresses that have moved away are no longer watched.
             nodeServices.watch().announceAll();
-            hostLook.ifPresent(HostLook::changed);
+            hostMonitor.ifPresent(HostMonitor::changed);
         }
     }
 
@@ -314,14 +317,14 @@ public final class NodeLoop implements World {
     private void wake() {
         if (!over) {
             if (node.isAnythingHeld()) {
-                clockWatch.pollWithin(leaseLeft.get());
+                clockJumpDetector.pollWithin(leaseLeft.get());
             }
             timer.set(Moment.earlier(node.wakeAt(), driverAdapter.wakeAt()));
         }
     }
 
     private void tick() {
-        newAddresses.refresh();
+        duplicateDetector.refresh();
         moves.logArrivals();
         dispatch(new Event.Ticked());
     }
@@ -402,35 +405,35 @@ public final class NodeLoop implements World {
         nodeExit.complete(how);
     }
 
-    /** Takes the catalog of the view in force. Its text may arrive later than the view. */
-    private void lookForCatalog() {
-        if (!isInForce || !CatalogCache.isOf(view(), catalog)) {
-            nodeServices.catalogs().inForce(view()).ifPresent(this::use);
+    /** Takes the cluster spec of the view in force. Its text may arrive later than the view. */
+    private void refreshClusterSpec() {
+        if (!isInForce || !ClusterSpecCache.isOf(view(), clusterSpec)) {
+            nodeServices.clusterSpecs().inForce(view()).ifPresent(this::use);
         }
     }
 
-    private void use(Catalog found) {
-        catalog = found;
+    private void use(ClusterSpec found) {
+        clusterSpec = found;
         isInForce = true;
-        addresses.use(catalog.configuration().roster());
-        nodeServices.agreed().accept(catalog);
-        driverAdapter.use(catalog);
-        watchAdapter.use(catalog);
-        newAddresses.use(catalog);
-        hostLook.ifPresent(look -> look.use(found));
-        health.use(catalog);
+        addresses.use(clusterSpec.configuration().roster());
+        nodeServices.agreed().accept(clusterSpec);
+        driverAdapter.use(clusterSpec);
+        watchAdapter.use(clusterSpec);
+        duplicateDetector.use(clusterSpec);
+        hostMonitor.ifPresent(look -> look.use(found));
+        health.use(clusterSpec);
     }
 
-    /** Names who looks at the host after a failure, a new view or a new catalog. */
-    void setHostMonitor(HostLook look) {
-        hostLook = Optional.of(look);
+    /** Names who looks at the host after a failure, a new view or a new cluster spec. */
+    void setHostMonitor(HostMonitor look) {
+        hostMonitor = Optional.of(look);
     }
 
     /** Tells the address watch and the hooks when a run has ended. */
     private void reported(Event.Report report) {
         if (report instanceof Event.RunEnded end) {
             if (!(end.runOutcome() instanceof RunOutcome.Succeeded)) {
-                hostLook.ifPresent(HostLook::scheduleScan);
+                hostMonitor.ifPresent(HostMonitor::scheduleScan);
             }
             watchAdapter.ended(end.run(), end.runOutcome());
             hooks.ended(end.run(), end.runOutcome());

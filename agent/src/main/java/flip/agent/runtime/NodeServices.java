@@ -4,13 +4,13 @@ import flip.agent.address.AddressWatch;
 import flip.agent.config.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
-import flip.agent.hooks.NodeAccess;
+import flip.agent.hooks.HookContext;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.plugins.Plugins;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogCache;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.placement.Plan;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /**
  * Services that outlast a node.
  *
- * @param catalogs that were read
+ * @param clusterSpecs that were read
  * @param scripts for runs of scripts
  * @param drivers for runs by drivers
  * @param watch on the addresses that are held
@@ -29,10 +29,10 @@ import java.util.function.Supplier;
  * @param keys of this server
  * @param stepRecorder of the node
  * @param broken gets the cause when an invariant is broken; does not return
- * @param agreed gets each catalog under which data may be held here
+ * @param agreed gets each cluster spec under which data may be held here
  */
 public record NodeServices(
-        CatalogCache catalogs,
+        ClusterSpecCache clusterSpecs,
         ScriptAdapter scripts,
         DriverRegistry drivers,
         AddressWatch watch,
@@ -41,15 +41,16 @@ public record NodeServices(
         KeyService keys,
         StepRecorder stepRecorder,
         Consumer<Throwable> broken,
-        Consumer<Catalog> agreed) {
+        Consumer<ClusterSpec> agreed) {
     /** What checks and hooks need of one node. */
-    NodeAccess access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
-        return new NodeAccess(self, loop::execute, loop::submit, plans, programs, plugins);
+    HookContext access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
+        return new HookContext(self, loop::execute, loop::submit, plans, programs, plugins);
     }
 
-    KeyMessages keyMessages(
-            ServerId self, Supplier<Catalog> inForce, BiConsumer<ServerId, Message> send) {
-        return new KeyMessages(self, keys, () -> inForce.get().configuration().roster(), send);
+    KeyMessageHandler keyMessages(
+            ServerId self, Supplier<ClusterSpec> inForce, BiConsumer<ServerId, Message> send) {
+        return new KeyMessageHandler(
+                self, keys, () -> inForce.get().configuration().roster(), send);
     }
 
     /** Reasons why this server forms no new cluster: those of its file, or else a stored key. */

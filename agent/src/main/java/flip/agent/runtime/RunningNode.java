@@ -3,7 +3,7 @@ package flip.agent.runtime;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import flip.agent.address.AddressWatch;
-import flip.agent.address.HostLook;
+import flip.agent.address.HostMonitor;
 import flip.agent.config.Settings;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -20,7 +20,7 @@ import flip.membership.wire.WireException;
 import flip.systems.Event;
 import flip.systems.Node;
 import flip.systems.NodeExit;
-import flip.systems.catalog.CatalogCache;
+import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.catalog.DatumName;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -59,7 +59,7 @@ public final class RunningNode implements AutoCloseable {
     private final ServerAddresses addresses;
     private final SealedEndpoint endpoint;
     private final AddressWatch watch;
-    private final HostLook hostLook;
+    private final HostMonitor hostMonitor;
     private final Plugins plugins;
 
     /** Held addresses that were not here at the last look. Only on the event loop. */
@@ -91,45 +91,45 @@ public final class RunningNode implements AutoCloseable {
         Optional<PersistentState> persistentState = loadState(file);
         long seed = new SecureRandom().nextLong();
         log.info("seed {}", seed);
-        ClusterConfig configuration = settings.catalog().configuration();
+        ClusterConfig configuration = settings.clusterSpec().configuration();
         NodeStart nodeStart =
                 new NodeStart(
                         settings.self(), clock.now(), seed, configuration.text(), persistentState);
         nodeServices.stepRecorder().nodeStarts(nodeStart);
-        Node core = core(nodeStart, settings, nodeServices.catalogs(), file);
+        Node core = core(nodeStart, settings, nodeServices.clusterSpecs(), file);
         InetSocketAddress at = listenAt(settings);
         addresses = new ServerAddresses(configuration.roster(), at.getAddress());
         loop = group.next();
-        // Data that were acquired under an older catalog may still have to be released.
-        nodeServices.catalogs().all().forEach(nodeServices.agreed());
+        // Data that were acquired under an older cluster spec may still have to be released.
+        nodeServices.clusterSpecs().all().forEach(nodeServices.agreed());
         node = new NodeLoop(core, loop, clock, settings, addresses, file, nodeServices);
         endpoint = SealedEndpoint.bind(group, at, nodeServices.keys().ring(), node::received);
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
-        HostLook.Found before =
-                HostLook.scanOnce(settings.catalog(), settings.self(), at.getAddress());
-        hostLook =
-                new HostLook(
+        HostMonitor.Findings before =
+                HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), at.getAddress());
+        hostMonitor =
+                new HostMonitor(
                         settings.self(),
                         at.getAddress(),
-                        settings.catalog(),
+                        settings.clusterSpec(),
                         before,
                         nodeServices.drivers(),
                         nodeServices.scripts()::whyNotRun,
                         found -> node.execute(() -> onFindings(found)));
-        node.setHostMonitor(hostLook);
-        watch.setLinkListener(hostLook::linksChange);
+        node.setHostMonitor(hostMonitor);
+        watch.setLinkListener(hostMonitor::linksChange);
         node.start(endpoint);
         // Before this server comes up. Otherwise others would release data for it that it cannot
         // hold.
         node.execute(() -> onFindings(before));
-        hostLook.start(watch::isReady);
+        hostMonitor.start(watch::isReady);
     }
 
     /**
      * Tells the node which addresses are misplaced here, and which systems this host cannot hold.
      */
-    private void onFindings(HostLook.Found found) {
+    private void onFindings(HostMonitor.Findings found) {
         present = found.present();
         ImmutableSet<DatumName> now =
                 found.present().stream()
@@ -154,10 +154,10 @@ public final class RunningNode implements AutoCloseable {
     }
 
     private static Node core(
-            NodeStart nodeStart, Settings settings, CatalogCache catalogs, StateFile file)
+            NodeStart nodeStart, Settings settings, ClusterSpecCache clusterSpecs, StateFile file)
             throws IOException {
         try {
-            return nodeStart.node(settings.catalog(), catalogs);
+            return nodeStart.node(settings.clusterSpec(), clusterSpecs);
         } catch (IllegalArgumentException e) {
             throw new IOException(
                     file.path() + ": " + e.getMessage() + "; run the version that wrote it");
@@ -194,7 +194,7 @@ public final class RunningNode implements AutoCloseable {
                         endpoint.problem().stream(),
                         node.health().reasons().stream(),
                         plugins.problems().stream(),
-                        hostLook.problems().stream(),
+                        hostMonitor.problems().stream(),
                         returning.stream().map(RunningNode::putBack),
                         removedNanos.keySet().stream().map(RunningNode::removed))
                 .flatMap(it -> it)
@@ -229,7 +229,7 @@ public final class RunningNode implements AutoCloseable {
 
     @Override
     public void close() {
-        hostLook.close();
+        hostMonitor.close();
         stop();
         endpoint.close();
         addresses.close();
@@ -275,7 +275,7 @@ public final class RunningNode implements AutoCloseable {
 
     private static InetSocketAddress listenAt(Settings settings) throws IOException {
         Server self =
-                settings.catalog().configuration().roster().find(settings.self()).orElseThrow();
+                settings.clusterSpec().configuration().roster().find(settings.self()).orElseThrow();
         try {
             return new InetSocketAddress(ListenAddress.of(settings.bindHost()), self.port());
         } catch (UnknownHostException e) {

@@ -1,12 +1,12 @@
 package flip.agent.runtime;
 
 import flip.agent.plugins.Plugins;
-import flip.agent.script.ScriptFolders.Found;
+import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +45,8 @@ public final class ScriptAdapter {
     @SuppressWarnings("FutureReturnValueIgnored")
     void run(Run run, Supplier<Duration> leaseLeft, BiConsumer<Long, RunOutcome> ended) {
         // I3: nothing is acquired that this host would refuse to release.
-        Optional<String> refusal = runner.whyNotOffered(run.tool().name(Verb.DOWN));
-        if (refusal.isPresent() && !run.script().startsWith(Tool.PLUGIN)) {
+        Optional<String> refusal = runner.whyNotOffered(run.resourceAgent().name(Verb.DOWN));
+        if (refusal.isPresent() && !run.script().startsWith(ResourceAgent.PLUGIN)) {
             ended.accept(run.id(), new RunOutcome.NotStarted(refusal.get()));
             return;
         }
@@ -72,8 +72,8 @@ public final class ScriptAdapter {
 
     /** Tells why a script or driver cannot be started. Empty if it can. */
     Optional<String> whyNotRun(String script) {
-        return !script.startsWith(Tool.PLUGIN)
-                        && runner.find(script) instanceof Found.Nothing nothing
+        return !script.startsWith(ResourceAgent.PLUGIN)
+                        && runner.find(script) instanceof Found.Missing nothing
                 ? Optional.of(nothing.reason())
                 : Optional.empty();
     }
@@ -87,6 +87,8 @@ public final class ScriptAdapter {
     }
 
     private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
-        return run.script().startsWith(Tool.PLUGIN) ? plugins.run(run) : runner.run(run, sink);
+        return run.script().startsWith(ResourceAgent.PLUGIN)
+                ? plugins.run(run)
+                : runner.run(run, sink);
     }
 }

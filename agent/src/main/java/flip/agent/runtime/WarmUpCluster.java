@@ -1,7 +1,7 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableList;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.net.KeyRing;
 import flip.agent.net.OpenResult;
 import flip.agent.net.Opener;
@@ -23,8 +23,8 @@ import flip.systems.NodeExit;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.World;
-import flip.systems.catalog.CatalogReader;
-import flip.systems.placement.Draft;
+import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.placement.DocumentDraft;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -205,12 +205,12 @@ public final class WarmUpCluster {
         }
 
         void start() {
-            CatalogReader reader = new AgreedCatalogReader(id);
+            ClusterSpecReader reader = new AgreedSpecReader(id);
             node =
                     Optional.of(
                             new Node(
                                     id,
-                                    Draft.first(reader.read(CONFIGURATION)),
+                                    DocumentDraft.first(reader.read(CONFIGURATION)),
                                     reader,
                                     persistentState,
                                     random.split(),
@@ -300,7 +300,7 @@ public final class WarmUpCluster {
         @Override
         public void publish(Notice notice) {
             // For the log. The first text of each kind takes milliseconds.
-            String unused = NoticeLog.sentence(notice);
+            String unused = NoticeLogger.sentence(notice);
         }
 
         @Override

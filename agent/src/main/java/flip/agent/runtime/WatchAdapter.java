@@ -7,7 +7,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
@@ -38,13 +38,13 @@ final class WatchAdapter {
     /** Addresses from the end of {@code alive} to the begin of {@code down}. */
     private final Set<DatumName> held = new TreeSet<>();
 
-    private Catalog catalog;
+    private ClusterSpec clusterSpec;
     private Moment announceUntil = Moment.NEVER;
 
     /**
      * Makes the adapter. Nothing is held yet.
      *
-     * @param settings with the catalog of the file, until {@link #use} names the one in force
+     * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
      */
     WatchAdapter(
@@ -53,15 +53,15 @@ final class WatchAdapter {
         this.self = settings.self();
         this.clock = clock;
         this.quorumLease = quorumLease;
-        this.catalog = settings.catalog();
-        use(catalog);
+        this.clusterSpec = settings.clusterSpec();
+        use(clusterSpec);
     }
 
-    /** Takes the catalog that is in force now. */
-    void use(Catalog inForce) {
-        catalog = inForce;
-        watch.setWanted(WatchedAddresses.isAnyOf(catalog, self));
-        watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(catalog));
+    /** Takes the cluster spec that is in force now. */
+    void use(ClusterSpec inForce) {
+        clusterSpec = inForce;
+        watch.setWanted(WatchedAddresses.isAnyOf(clusterSpec, self));
+        watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(clusterSpec));
     }
 
     /** Notes the begin of a run. */
@@ -75,7 +75,7 @@ final class WatchAdapter {
     }
 
     private boolean isWatched(Run run) {
-        return Optional.ofNullable(catalog.systems().get(run.system()))
+        return Optional.ofNullable(clusterSpec.systems().get(run.system()))
                 .map(SystemSpec::kind)
                 .filter(kind -> WatchedAddresses.isWatched(kind, run.datum(), run.environment()))
                 .isPresent();
@@ -101,7 +101,7 @@ final class WatchAdapter {
             return;
         }
         Moment now = clock.now();
-        Duration length = catalog.configuration().timing().pingTimeout();
+        Duration length = clusterSpec.configuration().timing().pingTimeout();
         Moment until = quorumLease.get();
         if (until.isAfter(now)
                 && until.since(announceUntil).toNanos() > length.toNanos() / RENEWAL_DIVISOR) {

@@ -71,13 +71,13 @@ public final class HostProcesses {
     private static final Logger log = LoggerFactory.getLogger(HostProcesses.class);
 
     /** Result of one search, and its number. */
-    private record Look(long number, Map<String, List<ProcessHandle>> marked) {}
+    private record Snapshot(long number, Map<String, List<ProcessHandle>> marked) {}
 
     private final Supplier<Map<String, List<ProcessHandle>>> looking;
     private volatile long begun;
 
     // Guarded by this.
-    private Look latest = new Look(0, Map.of());
+    private Snapshot latest = new Snapshot(0, Map.of());
 
     /** Reads the processes of this host from {@code /proc}. */
     HostProcesses() {
@@ -96,17 +96,17 @@ public final class HostProcesses {
 
     /** The same for several marks, in one search. */
     List<ProcessHandle> marked(List<String> marks) {
-        Look look = lookAfter(begun);
+        Snapshot look = lookAfter(begun);
         return marks.stream()
                 .flatMap(it -> look.marked().getOrDefault(it, List.of()).stream())
                 .toList();
     }
 
-    private synchronized Look lookAfter(long before) {
+    private synchronized Snapshot lookAfter(long before) {
         if (latest.number() <= before) {
             long number = begun + 1;
             begun = number;
-            latest = new Look(number, looking.get());
+            latest = new Snapshot(number, looking.get());
         }
         return latest;
     }

@@ -1,6 +1,6 @@
 package flip.agent.script;
 
-import flip.agent.script.ScriptFolders.Found;
+import flip.agent.script.ScriptResolver.Found;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
 import java.io.File;
@@ -35,7 +35,7 @@ final class ScriptExecution implements Runnable {
     }
 
     /** Reason why a run is ended early. */
-    private enum Cut {
+    private enum AbortReason {
         NONE,
         TIME_LIMIT,
         CANCELLED
@@ -46,7 +46,7 @@ final class ScriptExecution implements Runnable {
 
     private final ScriptRun run;
     private final Consumer<String> sink;
-    private final ScriptFolders folders;
+    private final ScriptResolver folders;
     private final PipePool pipes;
     private final ProcessThreads threads;
     private final HostProcesses processes;
@@ -60,7 +60,7 @@ final class ScriptExecution implements Runnable {
     /** Ends the process. Empty before there is one. */
     private Optional<Termination> termination = Optional.empty();
 
-    private Cut cut = Cut.NONE;
+    private AbortReason cut = AbortReason.NONE;
 
     /** Longest time between TERM and KILL. */
     private Duration grace;
@@ -84,7 +84,7 @@ final class ScriptExecution implements Runnable {
     ScriptExecution(
             ScriptRun run,
             Consumer<String> sink,
-            ScriptFolders folders,
+            ScriptResolver folders,
             PipePool pipes,
             ProcessThreads threads,
             HostProcesses processes,
@@ -153,7 +153,7 @@ final class ScriptExecution implements Runnable {
         Found found = folders.find(run.script());
         return found instanceof Found.Script script
                 ? execute(script.file())
-                : new RunOutcome.NotStarted(((Found.Nothing) found).reason());
+                : new RunOutcome.NotStarted(((Found.Missing) found).reason());
     }
 
     private RunOutcome execute(Path file) {
@@ -245,7 +245,7 @@ final class ScriptExecution implements Runnable {
                 new Termination(tree(Set.of(process.toHandle())), threads, this::giveUp);
         termination = Optional.of(begun);
         alarm.cancel(false);
-        if (cut == Cut.NONE) {
+        if (cut == AbortReason.NONE) {
             alarm = threads.schedule(run.timeLimit(), this::late);
         } else {
             begun.begin(grace);
@@ -260,26 +260,27 @@ final class ScriptExecution implements Runnable {
 
     /** Ends the run, whether it has started or not. Waits for nothing. */
     void cancel(Duration longest) {
-        Future<?> unused = threads.schedule(Duration.ZERO, () -> end(Cut.CANCELLED, longest));
+        Future<?> unused =
+                threads.schedule(Duration.ZERO, () -> end(AbortReason.CANCELLED, longest));
     }
 
     /** Ends the run on this thread, without the grace. */
     void endAtOnce() {
-        end(Cut.CANCELLED, Duration.ZERO);
+        end(AbortReason.CANCELLED, Duration.ZERO);
         kill();
     }
 
     private void late() {
-        end(Cut.TIME_LIMIT, grace());
+        end(AbortReason.TIME_LIMIT, grace());
     }
 
-    private void end(Cut why, Duration longest) {
+    private void end(AbortReason why, Duration longest) {
         boolean hasThread;
         synchronized (this) {
             if (isOver()) {
                 return;
             }
-            cut = cut == Cut.NONE ? why : cut;
+            cut = cut == AbortReason.NONE ? why : cut;
             grace = longest.compareTo(grace) < 0 ? longest : grace;
             alarm.cancel(false);
             if (stage == Stage.STARTED) {
@@ -290,7 +291,7 @@ final class ScriptExecution implements Runnable {
             stage = Stage.OVER;
         }
         outcome.complete(
-                why == Cut.TIME_LIMIT
+                why == AbortReason.TIME_LIMIT
                         ? new RunOutcome.NotStarted(
                                 ("script %s was not started within %d ms: its folder, or the one"
                                                 + " for temporary files, does not answer")
@@ -342,7 +343,7 @@ final class ScriptExecution implements Runnable {
 
     private RunOutcome ended(int exitCode, String lastLine) {
         synchronized (this) {
-            if (cut == Cut.NONE) {
+            if (cut == AbortReason.NONE) {
                 over();
                 Duration took = took();
                 String reason = "exit code " + exitCode;

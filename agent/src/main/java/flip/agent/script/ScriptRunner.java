@@ -46,7 +46,7 @@ public final class ScriptRunner implements AutoCloseable {
     private static final long WARM_UP = Long.MIN_VALUE;
     private static final Logger log = LoggerFactory.getLogger(ScriptRunner.class);
 
-    private final ScriptFolders folders;
+    private final ScriptResolver folders;
     private final Duration grace;
     private final ProcessThreads threads;
     private final HostProcesses processes;
@@ -55,14 +55,15 @@ public final class ScriptRunner implements AutoCloseable {
 
     // The fields below are guarded by this.
     private final Map<Long, ScriptExecution> present = new HashMap<>();
-    private final Turns releasing = new Turns(MAX_RELEASING);
-    private Turns others = new Turns(MAX_CONCURRENT);
+    private final RunQueue releasing = new RunQueue(MAX_RELEASING);
+    private RunQueue others = new RunQueue(MAX_CONCURRENT);
     private final Set<ScriptExecution> stuck = new HashSet<>();
     private boolean stopping;
 
     /** Queue of runs that share a number of places, in the order of their requests. */
-    private record Turns(int most, Deque<ScriptExecution> waiting, Set<ScriptExecution> working) {
-        Turns(int most) {
+    private record RunQueue(
+            int most, Deque<ScriptExecution> waiting, Set<ScriptExecution> working) {
+        RunQueue(int most) {
             this(most, new ArrayDeque<>(), new HashSet<>());
         }
 
@@ -72,7 +73,7 @@ public final class ScriptRunner implements AutoCloseable {
     }
 
     /** Runner that keeps its pipes in the folder for temporary files. */
-    public ScriptRunner(ScriptFolders folders) {
+    public ScriptRunner(ScriptResolver folders) {
         this(
                 folders,
                 TemporaryFolder.path(),
@@ -88,7 +89,7 @@ public final class ScriptRunner implements AutoCloseable {
      * @param grace time between TERM and KILL
      */
     ScriptRunner(
-            ScriptFolders folders,
+            ScriptResolver folders,
             Path scratch,
             Duration grace,
             ProcessThreads threads,
@@ -101,14 +102,14 @@ public final class ScriptRunner implements AutoCloseable {
     }
 
     /** Runner for checks and hooks. It has so many places that none waits for one that hangs. */
-    public static ScriptRunner forHooks(ScriptFolders folders) {
+    public static ScriptRunner forHooks(ScriptResolver folders) {
         ScriptRunner runner = new ScriptRunner(folders);
-        runner.others = new Turns(MAX_RELEASING);
+        runner.others = new RunQueue(MAX_RELEASING);
         return runner;
     }
 
     /** Finds the script that a run of that name would start. */
-    public ScriptFolders.Found find(String name) {
+    public ScriptResolver.Found find(String name) {
         return folders.find(name);
     }
 
@@ -128,7 +129,7 @@ public final class ScriptRunner implements AutoCloseable {
                 new ScriptExecution(
                         run,
                         sink,
-                        run.id() == WARM_UP ? new ScriptFolders(List.of()) : folders,
+                        run.id() == WARM_UP ? new ScriptResolver(List.of()) : folders,
                         pipes,
                         threads,
                         processes,
@@ -139,7 +140,7 @@ public final class ScriptRunner implements AutoCloseable {
             if (stopping) {
                 return refused("script %s is not started: the agent is stopping", run);
             }
-            Turns turns = turns(execution);
+            RunQueue turns = turns(execution);
             if (turns.waiting().size() >= MAX_WAITING) {
                 return refused(
                         "script %s is not started: "
@@ -223,7 +224,7 @@ public final class ScriptRunner implements AutoCloseable {
      * Starts a run on a thread of its own. If no thread can be had, the caller gets that as the
      * outcome.
      */
-    private void begin(ScriptExecution execution, Turns turns) {
+    private void begin(ScriptExecution execution, RunQueue turns) {
         turns.working().add(execution);
         if (!threads.start(() -> work(execution))) {
             turns.working().remove(execution);
@@ -237,26 +238,26 @@ public final class ScriptRunner implements AutoCloseable {
         execution.run();
         synchronized (this) {
             stuck.remove(execution);
-            Turns turns = turns(execution);
+            RunQueue turns = turns(execution);
             turns.working().remove(execution);
             beginNext(turns);
         }
         pipes.topUp();
     }
 
-    private void beginNext(Turns turns) {
+    private void beginNext(RunQueue turns) {
         while (turns.isRoom() && !turns.waiting().isEmpty()) {
             begin(turns.waiting().remove(), turns);
         }
     }
 
-    private Turns turns(ScriptExecution execution) {
+    private RunQueue turns(ScriptExecution execution) {
         return execution.asked().releases() ? releasing : others;
     }
 
     /** Replaces a thread that may wait for ever. */
     private synchronized void givenUp(ScriptExecution execution, String why) {
-        Turns turns = turns(execution);
+        RunQueue turns = turns(execution);
         if (stopping || stuck.size() >= MAX_STUCK || !turns.working().remove(execution)) {
             return;
         }

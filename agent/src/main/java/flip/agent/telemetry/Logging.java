@@ -68,7 +68,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     /** Keeps the lines that are events, whatever the level of the log is. */
-    public static void record(EventFile file) {
+    public static void record(EventJournal file) {
         setAppender(
                 loggers(),
                 "events",
@@ -102,8 +102,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
         // Events need INFO, even if the console shows less.
         loggers.getLogger("flip")
                 .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.INFO : Level.DEBUG);
-        LogStyle layout = new LogStyle(isJournal());
-        setAppender(loggers, CONSOLE, level, event -> output.accept(layout.doLayout(event)));
+        LogLayout simConfig = new LogLayout(isJournal());
+        setAppender(loggers, CONSOLE, level, event -> output.accept(simConfig.doLayout(event)));
     }
 
     /** Adds an appender to the root logger, in place of any with that name. */

@@ -4,7 +4,7 @@ import static flip.agent.address.FakeWatch.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.systems.Event;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -246,8 +246,8 @@ class AddressWatchTest {
     @Test
     void anErrorWhileItIsStartedIsTroubleUntilTheNextStart() {
         CountDownLatch mended = new CountDownLatch(1);
-        ScriptFolders broken =
-                new ScriptFolders(
+        ScriptResolver broken =
+                new ScriptResolver(
                         List.of(folder),
                         owner -> {
                             if (mended.getCount() > 0) {

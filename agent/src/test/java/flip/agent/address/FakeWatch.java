@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import flip.agent.driver.DriverStarter;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.systems.Event;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class FakeWatch implements AutoCloseable {
     public FakeWatch(Path folder) throws IOException {
         this.folder = folder;
         write();
-        ScriptFolders folders = new ScriptFolders(List.of(folder));
+        ScriptResolver folders = new ScriptResolver(List.of(folder));
         watch =
                 new AddressWatch(
                         new DriverStarter("ip_watch", folders, folder)::startUnlocked,

@@ -7,9 +7,10 @@ import java.util.concurrent.CompletableFuture;
  * Agent for a test, which overrides the answers that it needs. This agent has joined no cluster, so
  * it refuses all that needs the agreed document. Any other question fails the test.
  */
-public interface FakeAgent extends AdminSource {
-    private static OrderFailed refusal() {
-        return new OrderFailed(OrderFailed.REFUSED, "this server has not joined a cluster yet");
+public interface FakeAgent extends AdminService {
+    private static CommandException refusal() {
+        return new CommandException(
+                CommandException.REFUSED, "this server has not joined a cluster yet");
     }
 
     @Override
@@ -23,7 +24,7 @@ public interface FakeAgent extends AdminSource {
     }
 
     @Override
-    default CompletableFuture<OrderAnswer> execute(OrderRequest request) {
+    default CompletableFuture<CommandResponse> execute(CommandRequest request) {
         throw refusal();
     }
 
@@ -33,7 +34,7 @@ public interface FakeAgent extends AdminSource {
     }
 
     @Override
-    default List<PastEvent> events(long afterId) {
+    default List<EventRecord> events(long afterId) {
         return List.of();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.google.gson.JsonParser;
-import flip.agent.api.AdminSource;
+import flip.agent.api.AdminService;
 import flip.agent.api.FakeAgent;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
@@ -348,7 +348,7 @@ class CommandsTest {
         assertThat(ended.err()).contains("all calls are equal").doesNotContain("\033");
     }
 
-    private static AdminSource source(Health health) {
+    private static AdminService source(Health health) {
         return new FakeAgent() {
             @Override
             public StatusReport status() {

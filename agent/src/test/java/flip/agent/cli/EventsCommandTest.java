@@ -3,9 +3,9 @@ package flip.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
+import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
-import flip.agent.api.PastEvent;
-import flip.agent.http.AdminRefused;
+import flip.agent.http.AdminBindException;
 import flip.agent.http.AdminServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EventsCommandTest {
-    private static final PastEvent OLD = event(1, Duration.ofHours(2), "web1 is unfit");
-    private static final PastEvent RECENT = event(2, Duration.ofMinutes(5), "web1 is \"fit\"");
-    private static final PastEvent LATER = event(3, Duration.ZERO, "web2 is down");
+    private static final EventRecord OLD = event(1, Duration.ofHours(2), "web1 is unfit");
+    private static final EventRecord RECENT = event(2, Duration.ofMinutes(5), "web1 is \"fit\"");
+    private static final EventRecord LATER = event(3, Duration.ZERO, "web2 is down");
 
     @TempDir private Path folder;
 
@@ -30,8 +30,8 @@ class EventsCommandTest {
         private final AtomicInteger asked = new AtomicInteger();
 
         @Override
-        public List<PastEvent> events(long afterId) {
-            List<PastEvent> all =
+        public List<EventRecord> events(long afterId) {
+            List<EventRecord> all =
                     asked.incrementAndGet() > 2
                             ? List.of(OLD, RECENT, LATER)
                             : List.of(OLD, RECENT);
@@ -39,12 +39,12 @@ class EventsCommandTest {
         }
     }
 
-    private static PastEvent event(long id, Duration age, String text) {
-        return new PastEvent(id, Instant.now().minus(age).toString(), "health", text);
+    private static EventRecord event(long id, Duration age, String text) {
+        return new EventRecord(id, Instant.now().minus(age).toString(), "health", text);
     }
 
     @Test
-    void sinceLeavesOutWhatIsOlder() throws AdminRefused {
+    void sinceLeavesOutWhatIsOlder() throws AdminBindException {
         assertThat(lines("--since", "1h"))
                 .singleElement()
                 .asString()
@@ -52,21 +52,21 @@ class EventsCommandTest {
     }
 
     @Test
-    void jsonHasOneEventInEachLine() throws AdminRefused {
+    void jsonHasOneEventInEachLine() throws AdminBindException {
         assertThat(lines("--json"))
-                .map(line -> new Gson().fromJson(line, PastEvent.class))
+                .map(line -> new Gson().fromJson(line, EventRecord.class))
                 .containsExactly(OLD, RECENT);
     }
 
     @Test
-    void followShowsLaterEventsOnceAndEndsWithItsReader() throws AdminRefused {
+    void followShowsLaterEventsOnceAndEndsWithItsReader() throws AdminBindException {
         assertThat(lines("--follow", "--json"))
-                .map(line -> new Gson().fromJson(line, PastEvent.class))
+                .map(line -> new Gson().fromJson(line, EventRecord.class))
                 .containsExactly(OLD, RECENT, LATER);
     }
 
     /** Runs the command for a reader that leaves after the last event. */
-    private List<String> lines(String... options) throws AdminRefused {
+    private List<String> lines(String... options) throws AdminBindException {
         StringWriter text = new StringWriter();
         PrintWriter out =
                 new PrintWriter(text) {

@@ -2,7 +2,7 @@ package flip.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.agent.api.AdminSource;
+import flip.agent.api.AdminService;
 import flip.agent.api.FakeAgent;
 import flip.agent.api.RecoveryReport;
 import flip.agent.cli.common.ExitCode;
@@ -39,7 +39,7 @@ class RecoverCommandTest {
     /**
      * An agent that answers with these reports in turn, and then with the last one again and again.
      */
-    private AdminSource agent(RecoveryReport... reports) {
+    private AdminService agent(RecoveryReport... reports) {
         Queue<RecoveryReport> left = new ArrayDeque<>(List.of(reports));
         return new FakeAgent() {
             @Override
@@ -57,7 +57,7 @@ class RecoverCommandTest {
         };
     }
 
-    private Ended flip(AdminSource agent, String... arguments) throws Exception {
+    private Ended flip(AdminService agent, String... arguments) throws Exception {
         Path socket = folder.resolve("flip.sock");
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
@@ -77,7 +77,7 @@ class RecoverCommandTest {
 
     @Test
     void theRiskIsExplainedAndTheNewClusterAwaited() throws Exception {
-        AdminSource agent =
+        AdminService agent =
                 agent(
                         BEFORE,
                         ASKING,

@@ -3,7 +3,7 @@ package flip.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import flip.agent.cli.LeftHost.Ended;
+import flip.agent.cli.StoppedAgentFixture.Ended;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.disk.StateFile;
 import java.io.IOException;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RefusedFileTest {
     private final Path folder;
-    private final LeftHost host;
+    private final StoppedAgentFixture host;
     private final Path file;
 
     RefusedFileTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        host = new LeftHost(folder);
+        host = new StoppedAgentFixture(folder);
         file = Documented.in(folder, host.data());
     }
 

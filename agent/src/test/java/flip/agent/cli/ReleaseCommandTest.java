@@ -3,7 +3,7 @@ package flip.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import flip.agent.cli.LeftHost.Ended;
+import flip.agent.cli.StoppedAgentFixture.Ended;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.disk.StateFile;
 import java.io.IOException;
@@ -22,11 +22,11 @@ class ReleaseCommandTest {
             "nothing to release: no state file says that anything is held here";
 
     private final Path folder;
-    private final LeftHost host;
+    private final StoppedAgentFixture host;
 
     ReleaseCommandTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        host = new LeftHost(folder);
+        host = new StoppedAgentFixture(folder);
     }
 
     private Ended release(Path file, String... more) {
@@ -212,7 +212,7 @@ class ReleaseCommandTest {
         release(file, "-n", "flip1");
 
         assertThat(Files.readString(done()).strip())
-                .isEqualTo("down " + LeftHost.EPOCH + "   " + data().toRealPath());
+                .isEqualTo("down " + StoppedAgentFixture.EPOCH + "   " + data().toRealPath());
     }
 
     @Test

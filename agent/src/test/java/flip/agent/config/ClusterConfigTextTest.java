@@ -9,7 +9,7 @@ import com.google.gson.JsonParser;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,17 +29,17 @@ class ClusterConfigTextTest {
     @MethodSource("good")
     void theTextGivesEachServerTheSameCatalogAsTheFile(Path file) {
         for (Server server :
-                Fixtures.catalog(Fixtures.text(file)).configuration().roster().servers()) {
-            Catalog catalog =
+                Fixtures.clusterSpec(Fixtures.text(file)).configuration().roster().servers()) {
+            ClusterSpec clusterSpec =
                     Fixtures.accepted(
                                     Fixtures.text(file),
                                     new LocalIdSource.Named(server.id().value()))
-                            .catalog();
+                            .clusterSpec();
 
-            Catalog again =
-                    new AgreedCatalogReader(server.id()).read(catalog.configuration().text());
+            ClusterSpec again =
+                    new AgreedSpecReader(server.id()).read(clusterSpec.configuration().text());
 
-            assertThat(again).isEqualTo(catalog);
+            assertThat(again).isEqualTo(clusterSpec);
         }
     }
 
@@ -62,7 +62,7 @@ class ClusterConfigTextTest {
 
     @Test
     void theDigestDoesNotChangeUnnoticed() {
-        ClusterConfig first = Fixtures.catalog(Fixtures.documented()).configuration();
+        ClusterConfig first = Fixtures.clusterSpec(Fixtures.documented()).configuration();
 
         assertThat(first.file().digest()).isEqualTo(-3577944787459893294L);
         assertThat(first.digest()).isEqualTo(4043784029232022555L);
@@ -134,14 +134,14 @@ class ClusterConfigTextTest {
     void aServerThatIsNotInTheTextCanReadIt() {
         String text = text(Fixtures.documented());
 
-        Catalog catalog = new AgreedCatalogReader(new ServerId("newcomer")).read(text);
+        ClusterSpec clusterSpec = new AgreedSpecReader(new ServerId("newcomer")).read(text);
 
-        assertThat(catalog).isEqualTo(Fixtures.catalog(Fixtures.documented()));
+        assertThat(clusterSpec).isEqualTo(Fixtures.clusterSpec(Fixtures.documented()));
     }
 
     @Test
     void anInvalidTextIsRefusedWithAllItsErrors() {
-        AgreedCatalogReader reader = new AgreedCatalogReader(new ServerId("flip"));
+        AgreedSpecReader reader = new AgreedSpecReader(new ServerId("flip"));
 
         assertThatThrownBy(() -> reader.read("{\"quorum\": 0, \"servers\": {\"a\": {}}}"))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -170,12 +170,13 @@ class ClusterConfigTextTest {
     /** Such a text may come from the network, or from a damaged disk. */
     @Test
     void aDamagedDocumentIsReadOrRefusedWithAReason() {
-        Catalog first = Fixtures.catalog(Fixtures.documented());
+        ClusterSpec first = Fixtures.clusterSpec(Fixtures.documented());
         String lines = "key\tab\norder\tBAN\tflip\tip\t\troot\t1\t2\twhy\nhomes";
         String text = first.configuration().text().replace("homes", lines);
         int begin = Document.filePart(text).length();
-        Catalog file = new AgreedCatalogReader(new ServerId("flip")).read(text.substring(0, begin));
-        Catalog whole = Document.read(text, part -> file);
+        ClusterSpec file =
+                new AgreedSpecReader(new ServerId("flip")).read(text.substring(0, begin));
+        ClusterSpec whole = Document.read(text, part -> file);
         assertThat(whole.configuration().text()).isEqualTo(text);
 
         for (int at = begin; at < text.length(); at++) {
@@ -193,11 +194,11 @@ class ClusterConfigTextTest {
     }
 
     private static String text(String file) {
-        return Fixtures.catalog(file).configuration().text();
+        return Fixtures.clusterSpec(file).configuration().text();
     }
 
     private static long digest(String file) {
-        return Fixtures.catalog(file).configuration().digest();
+        return Fixtures.clusterSpec(file).configuration().digest();
     }
 
     @Test

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** The keys in which two configurations differ, in words. */
 class ConfigDifferencesTest {
     private static String documented(String... replacements) {
-        String text = Fixtures.catalog(Fixtures.documented()).configuration().text();
+        String text = Fixtures.clusterSpec(Fixtures.documented()).configuration().text();
         for (int at = 0; at < replacements.length; at += 2) {
             assertThat(text).contains(replacements[at]);
             text = text.replace(replacements[at], replacements[at + 1]);

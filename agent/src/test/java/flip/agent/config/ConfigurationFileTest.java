@@ -10,11 +10,11 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class ConfigurationFileTest {
                 Fixtures.accepted(
                         Fixtures.documented(), new LocalIdSource.OfHost("some-other-name"));
 
-        ClusterConfig configuration = settings.catalog().configuration();
+        ClusterConfig configuration = settings.clusterSpec().configuration();
         assertThat(settings.self()).isEqualTo(new ServerId("flip"));
         assertThat(settings.keys().values()).containsExactly("secret");
         assertThat(settings.logLevel()).isEqualTo(Level.INFO);
@@ -55,7 +55,7 @@ class ConfigurationFileTest {
                         new Server(new ServerId("flip1"), "127.0.0.1", 2201, 1, true),
                         new Server(new ServerId("flip"), "127.0.0.1", 2200, Server.LAST, true),
                         new Server(new ServerId("flip2"), "127.0.0.1", 2202, Server.LAST, true));
-        SystemSpec ip = settings.catalog().systems().values().asList().get(0);
+        SystemSpec ip = settings.clusterSpec().systems().values().asList().get(0);
         assertThat(ip.name()).isEqualTo("ip");
         assertThat(ip.kind()).isEqualTo(SystemSpec.Kind.SHARD);
         assertThat(ip.policy()).isEqualTo(SystemSpec.NoQuorumPolicy.FREEZE);
@@ -63,16 +63,16 @@ class ConfigurationFileTest {
         assertThat(ip.groups())
                 .extracting(group -> group.name())
                 .containsExactly("192.168.0.1", "192.168.0.2");
-        assertThat(ip.tool()).isEqualTo(new Tool.Scripts("ip_up", "ip_down"));
+        assertThat(ip.resourceAgent()).isEqualTo(new ResourceAgent.Scripts("ip_up", "ip_down"));
     }
 
     @Test
     void aSystemIsHeldByScriptsOrByADriver() {
-        Catalog catalog =
-                Fixtures.catalog(Fixtures.text(Fixtures.resource("config/good/driver.json")));
+        ClusterSpec clusterSpec =
+                Fixtures.clusterSpec(Fixtures.text(Fixtures.resource("config/good/driver.json")));
 
-        SystemSpec ip = Objects.requireNonNull(catalog.systems().get("ip"));
-        assertThat(ip.tool()).isEqualTo(new Tool.Driver("ip_driver"));
+        SystemSpec ip = Objects.requireNonNull(clusterSpec.systems().get("ip"));
+        assertThat(ip.resourceAgent()).isEqualTo(new ResourceAgent.Driver("ip_driver"));
         assertThat(ip.parallel()).isEqualTo(128);
         assertThat(ip.groups())
                 .flatExtracting(DataGroup::data)
@@ -80,8 +80,8 @@ class ConfigurationFileTest {
                 .containsExactly(
                         "{\"interface\":\"eth0\",\"kernel_lease\":true}",
                         "{\"interface\":\"eth0\",\"kernel_lease\":false}");
-        SystemSpec job = Objects.requireNonNull(catalog.systems().get("job"));
-        assertThat(job.tool()).isEqualTo(new Tool.Driver("/opt/job/driver"));
+        SystemSpec job = Objects.requireNonNull(clusterSpec.systems().get("job"));
+        assertThat(job.resourceAgent()).isEqualTo(new ResourceAgent.Driver("/opt/job/driver"));
         assertThat(job.parallel()).isEqualTo(4);
         assertThat(job.groups())
                 .flatExtracting(DataGroup::data)
@@ -157,7 +157,7 @@ class ConfigurationFileTest {
 
         Settings settings = Fixtures.accepted(text, new LocalIdSource.Anyone());
 
-        assertThat(settings.catalog()).isEqualTo(Fixtures.catalog(Fixtures.documented()));
+        assertThat(settings.clusterSpec()).isEqualTo(Fixtures.clusterSpec(Fixtures.documented()));
         assertThat(settings.warnings())
                 .extracting(problem -> problem.position().line())
                 .containsExactly(5);

@@ -2,7 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.agent.config.SystemDataDir.FileSystemLook;
+import flip.agent.config.SystemDataDir.FileSystemProbe;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class DefaultPathsTest {
 
     /** File system in which these folders exist, with all folders above them. */
     private record Given(Set<Path> folders, boolean isWritable, boolean isReadOnly, boolean areOurs)
-            implements FileSystemLook {
+            implements FileSystemProbe {
         @Override
         public boolean isThere(Path folder) {
             return folders.stream().anyMatch(there -> there.startsWith(folder));
@@ -38,7 +38,7 @@ class DefaultPathsTest {
         }
     }
 
-    private static Path dataDir(FileSystemLook look) {
+    private static Path dataDir(FileSystemProbe look) {
         return DefaultPaths.dataDir(Path.of("/etc/flip"), new SystemDataDir(SYSTEM, look));
     }
 

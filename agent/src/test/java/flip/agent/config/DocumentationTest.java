@@ -11,7 +11,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Placement;
 import java.nio.file.Path;
@@ -74,17 +74,17 @@ class DocumentationTest {
                                 safe.replace(
                                         "(what `flip keygen` prints)", SharedSecrets.random())))
                 .isEmpty();
-        assertThat(Guarantees.of(Fixtures.catalog(safe)).sentences())
+        assertThat(Guarantees.of(Fixtures.clusterSpec(safe)).sentences())
                 .anyMatch(line -> line.contains("datum of ip (stop)"))
                 .noneMatch(line -> line.contains("for the length of the partition"));
     }
 
     @Test
     void theGuaranteesShownAreTheOnesPrinted() {
-        Catalog catalog = Fixtures.catalog(Fixtures.documented());
+        ClusterSpec clusterSpec = Fixtures.clusterSpec(Fixtures.documented());
 
         assertThat(documentation)
-                .contains(String.join("\n", Guarantees.of(catalog).sentences()) + "\n");
+                .contains(String.join("\n", Guarantees.of(clusterSpec).sentences()) + "\n");
     }
 
     @Test
@@ -119,11 +119,11 @@ class DocumentationTest {
     }
 
     private static ImmutableList<ServerId> owners(String datum, ServerId... up) {
-        Catalog catalog = Fixtures.catalog(Fixtures.documented());
+        ClusterSpec clusterSpec = Fixtures.clusterSpec(Fixtures.documented());
         ImmutableSortedSet<ServerId> alive = ImmutableSortedSet.copyOf(up);
         ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
                 ImmutableSortedMap.naturalOrder();
-        for (ServerId id : catalog.configuration().roster().ids()) {
+        for (ServerId id : clusterSpec.configuration().roster().ids()) {
             ServerState.State state =
                     alive.contains(id) ? ServerState.State.UP : ServerState.State.DOWN;
             serverStates.put(id, new ServerState(new Incarnation(1, 1), state, true));
@@ -133,12 +133,12 @@ class DocumentationTest {
                         1,
                         1,
                         1,
-                        new ConfigVersion(0, catalog.configuration().digest()),
+                        new ConfigVersion(0, clusterSpec.configuration().digest()),
                         Duration.ofMillis(1875),
                         2,
                         serverStates.buildOrThrow(),
                         ImmutableSortedSet.of());
-        SystemSpec ip = Objects.requireNonNull(catalog.systems().get("ip"));
+        SystemSpec ip = Objects.requireNonNull(clusterSpec.systems().get("ip"));
         return Objects.requireNonNull(Placement.of(ip, view).get(datum));
     }
 }

@@ -26,20 +26,20 @@ class DurationsTest {
         "31 d, -1"
     })
     void aTextNeedsAUnit(String text, long millis) {
-        assertThat(Durations.of(new Json.Text(SourcePosition.WHOLE, text)))
+        assertThat(Durations.of(new Json.TextNode(SourcePosition.WHOLE, text)))
                 .isEqualTo(millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "10", "s", "1 sec", "-1 s", "1  s", " 1 s", "1e3 ms", "1,5 s"})
     void otherValuesAreNoDurations(String text) {
-        assertThat(Durations.of(new Json.Text(SourcePosition.WHOLE, text))).isEmpty();
+        assertThat(Durations.of(new Json.TextNode(SourcePosition.WHOLE, text))).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"1500, 1500", "0, 0", "0.5, -1", "-1, -1", "99999999999999, -1"})
     void aNumberIsMilliseconds(String number, long millis) {
-        assertThat(Durations.of(new Json.Amount(SourcePosition.WHOLE, number)))
+        assertThat(Durations.of(new Json.NumberNode(SourcePosition.WHOLE, number)))
                 .isEqualTo(millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis)));
     }
 

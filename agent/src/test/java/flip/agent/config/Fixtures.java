@@ -3,7 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -49,8 +49,8 @@ final class Fixtures {
         return ((ReadResult.Accepted) readResult).settings();
     }
 
-    static Catalog catalog(String text) {
-        return accepted(text, new LocalIdSource.Anyone()).catalog();
+    static ClusterSpec clusterSpec(String text) {
+        return accepted(text, new LocalIdSource.Anyone()).clusterSpec();
     }
 
     /** All problems, one on each line. */

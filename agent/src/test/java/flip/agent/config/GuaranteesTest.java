@@ -137,6 +137,6 @@ class GuaranteesTest {
     }
 
     private static ImmutableList<String> guarantees(String text) {
-        return Guarantees.of(Fixtures.catalog(text)).sentences();
+        return Guarantees.of(Fixtures.clusterSpec(text)).sentences();
     }
 }

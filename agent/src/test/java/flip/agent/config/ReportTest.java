@@ -89,10 +89,11 @@ class ReportTest {
                 .doesNotContain("guard");
     }
 
-    private static String problemsOfTwoServers(int addresses, String tool) {
+    private static String problemsOfTwoServers(int addresses, String resourceAgent) {
         String second =
                 "\"servers\": {\"b\": {\"ip\": \"10.0.0.2\", \"port\": 2200, \"systems\": [\"ip\"]}, ";
-        return Fixtures.problems(withAddresses(addresses, tool).replace("\"servers\": {", second));
+        return Fixtures.problems(
+                withAddresses(addresses, resourceAgent).replace("\"servers\": {", second));
     }
 
     @Test
@@ -123,22 +124,22 @@ class ReportTest {
         assertThat(problems.isEmpty()).isEqualTo(!refused);
     }
 
-    private static String withAddresses(int number, String tool) {
+    private static String withAddresses(int number, String resourceAgent) {
         return with(
-                tool,
+                resourceAgent,
                 IntStream.range(0, number)
                         .mapToObj(each -> "\"10.1." + each / 100 + "." + (each % 100 + 1) + "\"")
                         .collect(Collectors.joining(", ")));
     }
 
-    private static String with(String tool, String data) {
+    private static String with(String resourceAgent, String data) {
         return """
                {"id": "a", "key": "correct horse battery",
                 "servers": {"a": {"ip": "10.0.0.1", "port": 2200, "systems": ["ip"]}},
                 "cluster": {"system": {"ip": {%s, "config": {"interface": "eth0"},
                                               "data": [%s]}}}}
                """
-                .formatted(tool, data);
+                .formatted(resourceAgent, data);
     }
 
     @Test

@@ -74,7 +74,7 @@ class ScriptConfigTest {
 
     private static Datum datum(String file, String server, String id) {
         return Fixtures.accepted(file, new LocalIdSource.Named(server))
-                .catalog()
+                .clusterSpec()
                 .systems()
                 .values()
                 .stream()

@@ -7,9 +7,9 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.cli.Commands;
 import flip.agent.hooks.ProgramRunner;
-import flip.agent.script.OfferedPrograms;
-import flip.agent.script.ScriptFolders;
-import flip.systems.catalog.Catalog;
+import flip.agent.script.ProgramAllowlist;
+import flip.agent.script.ScriptResolver;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -57,7 +57,7 @@ class SupervisionReaderTest {
     }
 
     private static Supervision read(String keys) {
-        return Fixtures.catalog(file(keys)).systems().values().asList().get(0).supervision();
+        return Fixtures.clusterSpec(file(keys)).systems().values().asList().get(0).supervision();
     }
 
     @Test
@@ -78,9 +78,10 @@ class SupervisionReaderTest {
                 "'driver': 'ip_driver', 'data': ['10.0.0.1'], 'config': {'interface': 'eth0'}, 'fence': 'off', 'no_quorum_policy': '%s', 'kernel_lease': %s"
                         .formatted(policy, lease);
 
-        Catalog catalog = Fixtures.catalog(file(keys).replace("\"run\": \"/bin/sleep 5\", ", ""));
+        ClusterSpec clusterSpec =
+                Fixtures.clusterSpec(file(keys).replace("\"run\": \"/bin/sleep 5\", ", ""));
 
-        assertThat(catalog.systems().values().asList().get(0).supervision().fence())
+        assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
                 .isEqualTo(isFenced ? new Program(ImmutableList.of("off")) : Program.NONE);
     }
 
@@ -101,9 +102,9 @@ class SupervisionReaderTest {
                         .replace(place, ", \"kernel_lease\": false")
                         .replaceAll("\\$\\w+", "");
 
-        Catalog catalog = Fixtures.catalog(text);
+        ClusterSpec clusterSpec = Fixtures.clusterSpec(text);
 
-        assertThat(catalog.systems().values().asList().get(0).supervision().fence())
+        assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
                 .isEqualTo(new Program(ImmutableList.of("off")));
     }
 
@@ -112,10 +113,11 @@ class SupervisionReaderTest {
         Path later =
                 Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));
         Settings own = Fixtures.accepted(file("'retries': 1"), new LocalIdSource.Anyone());
-        ScriptFolders folders =
-                new OfferedPrograms(
+        ScriptResolver folders =
+                new ProgramAllowlist(
                                 own.scriptsDirs(),
-                                ImmutableSortedSet.copyOf(OfferedPrograms.pathsIn(own.catalog())))
+                                ImmutableSortedSet.copyOf(
+                                        ProgramAllowlist.pathsIn(own.clusterSpec())))
                         .folders();
 
         try (ProgramRunner runner = new ProgramRunner(folders, own, later)) {
@@ -132,7 +134,7 @@ class SupervisionReaderTest {
                                                     new Program(
                                                             ImmutableList.copyOf(
                                                                     it.split(" ", -1))))
-                                            instanceof ScriptFolders.Found.Script)
+                                            instanceof ScriptResolver.Found.Script)
                     .containsExactly("/bin/sleep 5", "/bin/sleep 7");
         }
     }
@@ -169,10 +171,10 @@ class SupervisionReaderTest {
                         file("'check': ['/bin/sh', '-c', 'sleep 60 & echo $!']")
                                 .replace("{\"key", "{\"data_dir\": \"" + folder + "\", \"key"),
                         new LocalIdSource.Anyone());
-        SystemSpec spec = own.catalog().systems().values().asList().get(0);
+        SystemSpec spec = own.clusterSpec().systems().values().asList().get(0);
         List<String> children = new ArrayList<>();
 
-        try (ProgramRunner runner = new ProgramRunner(new ScriptFolders(List.of()), own, folder)) {
+        try (ProgramRunner runner = new ProgramRunner(new ScriptResolver(List.of()), own, folder)) {
             for (int tries = 0; tries < 10; tries++) {
                 runner.run(
                                 spec.supervision().check(),

@@ -54,6 +54,6 @@ class TimingReaderTest {
                         + (keys.isEmpty() ? "" : ",")
                         + "\"key\": \"correct horse battery\","
                         + "\"servers\": {\"a\": {\"ip\": \"::1\", \"port\": 1}}}";
-        return Fixtures.catalog(text).configuration().timing();
+        return Fixtures.clusterSpec(text).configuration().timing();
     }
 }

@@ -1,7 +1,7 @@
 package flip.agent.control;
 
-import flip.agent.api.OrderAnswer;
-import flip.agent.api.OrderRequest;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
 import flip.agent.api.PlanPreview;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -9,12 +9,12 @@ import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.net.KeyRing;
 import flip.agent.runtime.ClusterAccess;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.membership.Notice.ProposalEnded;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
-import flip.systems.placement.Draft;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +45,8 @@ final class InstantCluster implements ClusterAccess {
 
     final Settings settings;
     final ClusterKeys keys;
-    final OrderDesk desk;
-    volatile Catalog document;
+    final CommandExecutor commandExecutor;
+    volatile ClusterSpec document;
 
     /** Answers whether moves are complete. */
     volatile Predicate<List<Move>> arrival = moves -> true;
@@ -69,15 +69,18 @@ final class InstantCluster implements ClusterAccess {
                         new LocalIdSource.Named("a"),
                         false);
         settings = ((ReadResult.Accepted) read).settings();
-        document = Draft.first(settings.catalog());
+        document = DocumentDraft.first(settings.clusterSpec());
         keys = new ClusterKeys(settings, this, TIMEOUT);
-        ThisHost host = new ThisHost(settings, it -> new ScriptFolders.Found.Nothing("none here"));
-        desk = new OrderDesk(file, host, this, keys, TIMEOUT);
+        HostValidator host =
+                new HostValidator(settings, it -> new ScriptResolver.Found.Missing("none here"));
+        commandExecutor = new CommandExecutor(file, host, this, keys, TIMEOUT);
     }
 
     /** Gives an order. Its fields have apostrophes for quotes. */
-    OrderAnswer order(String fields) {
-        return desk.execute(OrderRequest.of("{" + fields.replace('\'', '"') + "}")).join();
+    CommandResponse order(String fields) {
+        return commandExecutor
+                .execute(CommandRequest.of("{" + fields.replace('\'', '"') + "}"))
+                .join();
     }
 
     /** Has a server keep its present keys, whatever is agreed later. */
@@ -96,12 +99,12 @@ final class InstantCluster implements ClusterAccess {
     }
 
     @Override
-    public Optional<String> whyNot(Catalog next) {
+    public Optional<String> whyNot(ClusterSpec next) {
         return Optional.empty();
     }
 
     @Override
-    public CompletableFuture<ProposalEnded> propose(long base, Catalog next) {
+    public CompletableFuture<ProposalEnded> propose(long base, ClusterSpec next) {
         document = next;
         keys.follow(now());
         return CompletableFuture.completedFuture(
@@ -110,7 +113,7 @@ final class InstantCluster implements ClusterAccess {
     }
 
     @Override
-    public void fileRead(Catalog file) {}
+    public void fileRead(ClusterSpec file) {}
 
     @Override
     public List<ServerId> behind(long epoch) {

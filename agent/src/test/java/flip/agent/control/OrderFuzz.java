@@ -1,9 +1,9 @@
 package flip.agent.control;
 
-import flip.agent.api.Answers;
-import flip.agent.api.OrderFailed;
-import flip.agent.api.OrderRequest;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.api.ApiJson;
+import flip.agent.api.CommandException;
+import flip.agent.api.CommandRequest;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.fuzz.Folder;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
@@ -35,11 +35,11 @@ public final class OrderFuzz {
     private static void give(InstantCluster cluster, String body) {
         ClusterConfig before = cluster.document.configuration();
         try {
-            Answers.write(cluster.desk.execute(OrderRequest.of(body)).join());
+            ApiJson.write(cluster.commandExecutor.execute(CommandRequest.of(body)).join());
         } catch (IllegalArgumentException | CompletionException e) {
             Throwable refusal = e instanceof CompletionException ? e.getCause() : e;
             boolean isInWords =
-                    refusal instanceof OrderFailed
+                    refusal instanceof CommandException
                             || (refusal instanceof IllegalArgumentException
                                     && refusal.getClass() == IllegalArgumentException.class
                                     && refusal.getMessage() != null);
@@ -50,13 +50,13 @@ public final class OrderFuzz {
         }
         ClusterConfig made = cluster.document.configuration();
         for (ServerId server : made.roster().ids()) {
-            if (!new AgreedCatalogReader(server).read(made.text()).configuration().equals(made)) {
+            if (!new AgreedSpecReader(server).read(made.text()).configuration().equals(made)) {
                 throw new AssertionError(server + " reads another document after " + body);
             }
         }
         for (SystemSpec spec : cluster.document.systems().values()) {
             for (DataGroup group : spec.groups()) {
-                Answers.write(cluster.desk.explain(spec.name(), group.name()));
+                ApiJson.write(cluster.commandExecutor.explain(spec.name(), group.name()));
             }
         }
     }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.LayersReport;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which of the configured protection is in force. */
 class SafetyLayersTest {
     private static final ServerId SELF = new ServerId("a");
-    private static final Catalog CATALOG =
-            new AgreedCatalogReader(SELF)
+    private static final ClusterSpec CATALOG =
+            new AgreedSpecReader(SELF)
                     .read(
                             """
                             {"quorum": 1,
@@ -78,9 +78,9 @@ class SafetyLayersTest {
                    "driver": "ip_driver", "kernel_lease": true, "data": ["4", %s]}}}}
                 """
                         .formatted(config, datum);
-        Catalog catalog = new AgreedCatalogReader(SELF).read(text);
+        ClusterSpec clusterSpec = new AgreedSpecReader(SELF).read(text);
 
-        assertThat(SafetyLayers.of(catalog, SELF, saying("kernel_lease=nftables"), Set.of()))
+        assertThat(SafetyLayers.of(clusterSpec, SELF, saying("kernel_lease=nftables"), Set.of()))
                 .containsEntry("k", new LayersReport("ip_driver", false, shown));
     }
 

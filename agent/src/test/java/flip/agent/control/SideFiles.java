@@ -10,8 +10,8 @@ public final class SideFiles {
     /** Fails unless each file is used, or refused with a remedy. */
     public static void read(Path dataDir) {
         InstantCluster cluster = new InstantCluster(dataDir);
-        OwnFile file = new OwnFile(dataDir.resolve("flip.json"), cluster.settings);
-        file.whyStale(cluster.settings.catalog(), cluster.now());
+        LocalConfigFile file = new LocalConfigFile(dataDir.resolve("flip.json"), cluster.settings);
+        file.whyStale(cluster.settings.clusterSpec(), cluster.now());
         try {
             cluster.keys.load();
             cluster.keys.ring();

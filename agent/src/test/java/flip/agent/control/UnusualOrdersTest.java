@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
-import flip.agent.api.OrderAnswer;
-import flip.agent.api.OrderRequest;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
 import flip.agent.config.SharedSecrets;
 import flip.agent.net.KeyRing;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Order;
-import flip.systems.placement.Draft;
+import flip.systems.catalog.Constraint;
+import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,14 +34,14 @@ class UnusualOrdersTest {
         cluster = new InstantCluster(folder);
     }
 
-    private Draft draft() {
-        return new Draft(cluster.document, cluster.now().view());
+    private DocumentDraft draft() {
+        return new DocumentDraft(cluster.document, cluster.now().view());
     }
 
     @Test
     void theFirstOfTwoNewKeysIsKeptIfItsProposalWins() {
-        OrderRequest add = OrderRequest.of("{\"command\": \"key add\"}");
-        Change first = cluster.keys.add(add, cluster.now(), draft());
+        CommandRequest add = CommandRequest.of("{\"command\": \"key add\"}");
+        PlannedChange first = cluster.keys.add(add, cluster.now(), draft());
         cluster.keys.add(add, cluster.now(), draft());
 
         cluster.document = first.draft().build("a test", "a key");
@@ -69,18 +69,21 @@ class UnusualOrdersTest {
     @Test
     void anOrderEndsInTimeWhileAKeyIsMissing() {
         String own = KeyRing.id(cluster.settings.keys().values().get(0));
-        Order.Note over = new Order.Note("a test", 1, 2, "");
+        Constraint.Metadata over = new Constraint.Metadata("a test", 1, 2, "");
         cluster.document =
                 draft().keys(ImmutableList.of(own, "00000000"))
-                        .add(new Order(Order.Kind.PAUSE, "", "", "", over))
+                        .add(new Constraint(Constraint.Kind.PAUSE, "", "", "", over))
                         .build("a test", "a lost key");
 
-        try (Upkeep upkeep = cluster.desk.upkeep()) {
-            upkeep.scheduleReconcile();
+        try (ConfigReconciler configReconciler = cluster.commandExecutor.configReconciler()) {
+            configReconciler.scheduleReconcile();
 
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> !cluster.document.revision().isPaused());
-            assertThat(upkeep.problems()).singleElement().asString().contains("lacks the key");
+            assertThat(configReconciler.problems())
+                    .singleElement()
+                    .asString()
+                    .contains("lacks the key");
         }
     }
 
@@ -91,9 +94,9 @@ class UnusualOrdersTest {
                     throw new IllegalStateException("the agent ends");
                 };
 
-        OrderAnswer answer = cluster.order("'command': 'drain', 'server': 'a'");
+        CommandResponse answer = cluster.order("'command': 'drain', 'server': 'a'");
 
-        assertThat(answer.outcome()).isEqualTo(OrderAnswer.DONE);
+        assertThat(answer.outcome()).isEqualTo(CommandResponse.DONE);
         assertThat(answer.complete()).isFalse();
         assertThat(answer.message()).contains("not known: the agent ends");
     }
@@ -102,7 +105,7 @@ class UnusualOrdersTest {
     void aRepeatedDrainWaitsForTheMovesOfTheFirst() {
         List<String> moved =
                 cluster.order("'command': 'drain', 'server': 'a'").moves().stream()
-                        .map(OrderAnswer.Moved::datum)
+                        .map(CommandResponse.Moved::datum)
                         .toList();
         List<Move> awaited = new CopyOnWriteArrayList<>();
         cluster.arrival = awaited::addAll;
@@ -117,9 +120,9 @@ class UnusualOrdersTest {
     void aCommandThatChangesNothingIsIncompleteWhileAServerIsBehind() {
         cluster.behind = () -> List.of(new ServerId("b"));
 
-        OrderAnswer answer = cluster.order("'command': 'resume'");
+        CommandResponse answer = cluster.order("'command': 'resume'");
 
-        assertThat(answer.outcome()).isEqualTo(OrderAnswer.UNCHANGED);
+        assertThat(answer.outcome()).isEqualTo(CommandResponse.UNCHANGED);
         assertThat(answer.complete()).isFalse();
         assertThat(answer.message()).contains("b may still act on the former configuration");
     }
@@ -177,7 +180,7 @@ class UnusualOrdersTest {
                                 cluster.order(
                                         "'command': 'server add', 'server': '--json', 'address': '127.0.0.1:4'"))
                 .hasMessageContaining("must not begin with a hyphen");
-        assertThat(ShellWords.flip("server", "remove", "--json"))
+        assertThat(ShellQuoting.flip("server", "remove", "--json"))
                 .isEqualTo("flip server remove -- --json");
     }
 

@@ -111,7 +111,7 @@ class CrashTest {
         try (StateFile stateFile = StateFile.open(folder, ops)) {
             stateFile.store(OLD);
             ops.armed = true;
-            assertThatThrownBy(() -> stateFile.store(NEW)).isInstanceOf(DataDirRefused.class);
+            assertThatThrownBy(() -> stateFile.store(NEW)).isInstanceOf(DataDirException.class);
         }
         try (StateFile next = StateFile.open(folder)) {
             assertThat(folder.resolve(StateFile.TEMPORARY_NAME)).doesNotExist();

@@ -60,7 +60,7 @@ class DataDirTest {
         Files.setAttribute(lock, "unix:uid", 4242);
 
         assertThatThrownBy(() -> StateFile.open(folder))
-                .isInstanceOf(DataDirRefused.class)
+                .isInstanceOf(DataDirException.class)
                 .hasMessageContainingAll(lock.toString(), "another user made it");
     }
 
@@ -178,7 +178,7 @@ class DataDirTest {
                 mounted.fill();
 
                 assertThatThrownBy(() -> stateFile.store(new byte[20_000]))
-                        .isInstanceOf(DataDirRefused.class)
+                        .isInstanceOf(DataDirException.class)
                         .hasMessageStartingWith("cannot write " + stateFile.path())
                         .hasMessageContaining("the disk is full");
                 assertThat(((StateFileContent.Payload) stateFile.load()).bytes())
@@ -229,8 +229,8 @@ class DataDirTest {
     }
 
     private static String refusal(Path dataDir) {
-        DataDirRefused refused =
-                catchThrowableOfType(DataDirRefused.class, () -> StateFile.open(dataDir).close());
+        DataDirException refused =
+                catchThrowableOfType(DataDirException.class, () -> StateFile.open(dataDir).close());
         assertThat(refused).as("opening %s", dataDir).isNotNull();
         assertThat(refused.getMessage()).doesNotContain("\n");
         return String.valueOf(refused.getMessage());

@@ -25,7 +25,7 @@ class SideFileTest {
                 Files.setPosixFilePermissions(Files.createFile(folder.resolve("victim")), mode);
         SideFile keys = new SideFile(Files.createSymbolicLink(folder.resolve("keys"), victim));
 
-        assertThatThrownBy(keys::makePrivate).isInstanceOf(DataDirRefused.class);
+        assertThatThrownBy(keys::makePrivate).isInstanceOf(DataDirException.class);
 
         assertThat(Files.getPosixFilePermissions(victim)).isEqualTo(mode);
     }

@@ -190,7 +190,7 @@ class StateFileTest {
         stateFile = StateFile.open(folder, new FullDisk());
 
         assertThatThrownBy(() -> stateFile.setAside("it is of no use", Optional.of(new byte[1])))
-                .isInstanceOf(DataDirRefused.class)
+                .isInstanceOf(DataDirException.class)
                 .hasMessageContaining("the disk is full");
 
         assertThat(payload(stateFile.load())).isEqualTo(PAYLOAD);
@@ -223,7 +223,7 @@ class StateFileTest {
         Files.createDirectory(stateFile.path());
 
         assertThatThrownBy(stateFile::load)
-                .isInstanceOf(DataDirRefused.class)
+                .isInstanceOf(DataDirException.class)
                 .hasMessageStartingWith("cannot read " + stateFile.path() + ": ");
     }
 

@@ -8,7 +8,7 @@ import flip.agent.fuzz.Limits;
 import flip.agent.script.ProcessThreads;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -124,7 +124,7 @@ public final class DriverFuzz {
                             SYSTEM,
                             datum,
                             verb,
-                            new Tool.Driver(NAME),
+                            new ResourceAgent.Driver(NAME),
                             "{}",
                             ImmutableSortedMap.of(),
                             LONG,

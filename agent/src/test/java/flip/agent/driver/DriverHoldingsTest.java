@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.systems.Run;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.Map;
@@ -24,7 +24,7 @@ class DriverHoldingsTest {
                         system,
                         datum,
                         Verb.ALIVE,
-                        new Tool.Driver("hold"),
+                        new ResourceAgent.Driver("hold"),
                         "{}",
                         ImmutableSortedMap.of(),
                         ANY,

@@ -32,7 +32,7 @@ class DriverMessageTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "\r", "ok", "7 fine", "1234567890123456789 ok", "lost ip"})
     void aLineOutsideTheProtocolIsStrange(String line) {
-        assertThat(DriverMessage.of(line)).isInstanceOf(DriverMessage.Strange.class);
+        assertThat(DriverMessage.of(line)).isInstanceOf(DriverMessage.Unknown.class);
     }
 
     @Test

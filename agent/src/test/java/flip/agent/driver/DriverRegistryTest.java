@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import java.io.IOException;
@@ -138,8 +138,8 @@ class DriverRegistryTest {
     @Test
     void aMistakeWhileItIsStartedIsAFailureLikeAnother() {
         AtomicBoolean wrong = new AtomicBoolean(true);
-        ScriptFolders folders =
-                new ScriptFolders(
+        ScriptResolver folders =
+                new ScriptResolver(
                         List.of(folder),
                         owner -> {
                             if (wrong.getAndSet(false)) {

@@ -3,7 +3,7 @@ package flip.agent.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class DriverStarterTest {
 
     @Test
     void aNameWithoutAProgramLeavesNoFile(@TempDir Path dataDir) {
-        DriverStarter starter = new DriverStarter("none", new ScriptFolders(List.of()), dataDir);
+        DriverStarter starter = new DriverStarter("none", new ScriptResolver(List.of()), dataDir);
 
         assertThatIOException().isThrownBy(starter::startDriver).withMessageContaining("none");
 

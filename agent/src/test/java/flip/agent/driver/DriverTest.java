@@ -3,10 +3,10 @@ package flip.agent.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
-import flip.agent.driver.ResidentProgram.Need;
-import flip.agent.driver.ResidentProgram.Order;
+import flip.agent.driver.ResidentProgram.Demand;
+import flip.agent.driver.ResidentProgram.Directive;
 import flip.systems.Run;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class DriverTest {
     private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(250);
     private static final Duration LONG = Duration.ofHours(1);
-    private static final Order HANGS = new Order.Replace("does not answer within 250 ms", true);
+    private static final Directive HANGS =
+            new Directive.Replace("does not answer within 250 ms", true);
 
     private final Driver driver = new Driver("fake", DriverTimeouts.DEFAULT.reply());
     private final List<String> told = new ArrayList<>();
@@ -31,17 +32,17 @@ class DriverTest {
     }
 
     /** Passes that time, and returns what is to be done then. */
-    private List<Order> after(Duration time) {
+    private List<Directive> after(Duration time) {
         now += time.toNanos();
         return driver.due(now, "it is not ready");
     }
 
-    private List<Order> now() {
+    private List<Directive> now() {
         return after(Duration.ZERO);
     }
 
     /** Looks for the answer to a clock so often, and returns what is to be done. */
-    private List<Order> looks(int times) {
+    private List<Directive> looks(int times) {
         return IntStream.range(0, times)
                 .mapToObj(look -> after(ANSWER_TIMEOUT.dividedBy(5)))
                 .flatMap(List::stream)
@@ -58,9 +59,9 @@ class DriverTest {
 
     private void isReady() {
         driver.onHello("", now);
-        assertThat(now()).containsExactly(new Order.Tell("1 clock"));
+        assertThat(now()).containsExactly(new Directive.Send("1 clock"));
         answers(1, "5000");
-        assertThat(now()).containsExactly(new Order.Ready());
+        assertThat(now()).containsExactly(new Directive.Ready());
     }
 
     private void run(Verb verb) {
@@ -70,7 +71,7 @@ class DriverTest {
                         "ip",
                         "a",
                         verb,
-                        new Tool.Driver("fake"),
+                        new ResourceAgent.Driver("fake"),
                         "{}",
                         ImmutableSortedMap.of(),
                         LONG,
@@ -83,11 +84,11 @@ class DriverTest {
         isReady();
 
         assertThat(after(Duration.ofMillis(4900))).isEmpty();
-        assertThat(after(Duration.ofMillis(200))).containsExactly(new Order.Tell("2 clock"));
+        assertThat(after(Duration.ofMillis(200))).containsExactly(new Directive.Send("2 clock"));
         assertThat(looks(4)).isEmpty();
         answers(2, "6000");
 
-        assertThat(after(Duration.ofMillis(5100))).containsExactly(new Order.Tell("3 clock"));
+        assertThat(after(Duration.ofMillis(5100))).containsExactly(new Directive.Send("3 clock"));
     }
 
     /** A driver that hangs must release its data before the lease ends. */
@@ -96,7 +97,7 @@ class DriverTest {
         isReady();
         driver.renew("ip", now + LONG.toNanos(), now);
 
-        assertThat(now()).hasSize(2).last().isEqualTo(new Order.Tell("2 clock"));
+        assertThat(now()).hasSize(2).last().isEqualTo(new Directive.Send("2 clock"));
         driver.renew("ip", now + 2 * LONG.toNanos(), now);
         assertThat(now()).as("it owes an answer").hasSize(1);
     }
@@ -107,12 +108,13 @@ class DriverTest {
         isReady();
         driver.renew("ip", now + Duration.ofMillis(900).toNanos(), now);
         run(Verb.ALIVE);
-        assertThat(now()).contains(new Order.Tell("2 clock"), new Order.Tell("3 alive ip a {}"));
+        assertThat(now())
+                .contains(new Directive.Send("2 clock"), new Directive.Send("3 alive ip a {}"));
         answers(3, "");
         answers(2, "5000");
 
         assertThat(after(Duration.ofMillis(300))).isEmpty();
-        assertThat(after(Duration.ofMillis(300))).containsExactly(new Order.Tell("4 clock"));
+        assertThat(after(Duration.ofMillis(300))).containsExactly(new Directive.Send("4 clock"));
     }
 
     @Test
@@ -138,8 +140,8 @@ class DriverTest {
     void aDriverThatCarriesOutAnEarlierRunHasTheTimeOfThatRun() {
         isReady();
         run(Verb.DOWN);
-        assertThat(now()).containsExactly(new Order.Tell("2 down ip a {}"));
-        assertThat(after(Duration.ofMillis(5100))).containsExactly(new Order.Tell("3 clock"));
+        assertThat(now()).containsExactly(new Directive.Send("2 down ip a {}"));
+        assertThat(after(Duration.ofMillis(5100))).containsExactly(new Directive.Send("3 clock"));
         assertThat(looks(100)).isEmpty();
 
         answers(2, "");
@@ -167,7 +169,7 @@ class DriverTest {
         driver.onExit("it is gone");
         driver.onHello("", now);
 
-        assertThat(now()).containsExactly(new Order.Tell("3 clock"));
+        assertThat(now()).containsExactly(new Directive.Send("3 clock"));
         assertThat(looks(5)).isEmpty();
     }
 
@@ -180,17 +182,17 @@ class DriverTest {
             assertThat(after(Duration.ofSeconds(1))).isEmpty();
         }
         assertThat(after(Duration.ofSeconds(1)))
-                .containsExactly(new Order.Replace("does not answer within 5000 ms", false));
+                .containsExactly(new Directive.Replace("does not answer within 5000 ms", false));
     }
 
     @Test
     void aRunThatWaitsTooLongFailsWithTheReasonWhyTheDriverIsNotReady() {
         run(Verb.DOWN);
-        assertThat(driver.demand()).isEqualTo(Need.RUN_SOON);
+        assertThat(driver.demand()).isEqualTo(Demand.RUN_SOON);
 
         assertThat(after(LONG)).isEmpty();
 
         assertThat(told).hasSize(1).first().asString().contains("it is not ready");
-        assertThat(driver.demand()).isEqualTo(Need.RUN);
+        assertThat(driver.demand()).isEqualTo(Demand.RUN);
     }
 }

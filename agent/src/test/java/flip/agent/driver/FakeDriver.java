@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableSortedMap;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ public final class FakeDriver implements AutoCloseable {
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         drivers =
                 new DriverRegistry(
-                        new ScriptFolders(List.of(folder)),
+                        new ScriptResolver(List.of(folder)),
                         Files.createDirectories(folder.resolve("data")),
                         timeouts);
     }
@@ -118,7 +118,7 @@ public final class FakeDriver implements AutoCloseable {
                 system,
                 datum,
                 verb,
-                new Tool.Driver(NAME),
+                new ResourceAgent.Driver(NAME),
                 "{\"a\":1}",
                 ImmutableSortedMap.of(),
                 limit,

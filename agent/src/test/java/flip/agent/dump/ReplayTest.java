@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.dump.Replay.Verdict;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Incarnation;
@@ -49,7 +49,7 @@ class ReplayTest {
 
     @Test
     void aReplayMakesTheSameCallsAsTheRecordedNode() throws Exception {
-        new Alone(stepRecorder, 17).runs(SOME_STEPS);
+        new RecordedNode(stepRecorder, 17).runs(SOME_STEPS);
 
         Verdict verdict = replay(dump("somebody asked for it"));
 
@@ -62,7 +62,7 @@ class ReplayTest {
     @Test
     void aDumpHasNoControlCharacters() throws Exception {
         String hostile = "a\033[H\007\u009b\u202e";
-        Alone alone = new Alone(stepRecorder, 17);
+        RecordedNode alone = new RecordedNode(stepRecorder, 17);
         alone.runs(SOME_STEPS);
         alone.happens(new Event.Lost("s", "1", hostile));
         Path file = dump(hostile);
@@ -79,7 +79,7 @@ class ReplayTest {
     void aTextThatIsCutWithinACharacterIsNoDifference() throws Exception {
         String faces = Character.toString(0x1F600).repeat(100);
         for (String reason : List.of(faces, "x" + faces, faces.substring(0, 1))) {
-            Alone alone = new Alone(stepRecorder, 17);
+            RecordedNode alone = new RecordedNode(stepRecorder, 17);
             alone.runs(SOME_STEPS);
             alone.happens(new Event.Lost("s", "1", reason));
             Path file = dump("why");
@@ -91,8 +91,8 @@ class ReplayTest {
 
     @Test
     void aNewNodeStartsAnEmptyRecording() throws Exception {
-        new Alone(stepRecorder, 17).runs(SOME_STEPS);
-        new Alone(stepRecorder, 18).runs(3);
+        new RecordedNode(stepRecorder, 17).runs(SOME_STEPS);
+        new RecordedNode(stepRecorder, 18).runs(3);
 
         assertThat(replay(dump("why"))).isEqualTo(Verdict.EQUAL);
         assertThat(told).last().asString().startsWith("3 steps");
@@ -100,7 +100,7 @@ class ReplayTest {
 
     @Test
     void aStepWithoutAnEndIsTheLast() throws Exception {
-        Alone alone = new Alone(stepRecorder, 17);
+        RecordedNode alone = new RecordedNode(stepRecorder, 17);
         alone.runs(SOME_STEPS);
         alone.begins(new Event.Leave());
 
@@ -111,7 +111,7 @@ class ReplayTest {
 
     @Test
     void anotherSeedMakesADifference() throws Exception {
-        new Alone(stepRecorder, 17).runs(SOME_STEPS);
+        new RecordedNode(stepRecorder, 17).runs(SOME_STEPS);
         Path other = changed(dump("why"), text -> text.replace(" 17 ", " 18 "));
 
         assertThat(replay(other)).isEqualTo(Verdict.DIFFERENT);
@@ -122,7 +122,7 @@ class ReplayTest {
 
     @Test
     void anExtraCallIsADifference() throws Exception {
-        new Alone(stepRecorder, 17).runs(SOME_STEPS);
+        new RecordedNode(stepRecorder, 17).runs(SOME_STEPS);
         Path fewer = changed(dump("why"), text -> text.replaceFirst("> run [^\n]*\n", ""));
 
         assertThat(replay(fewer)).isEqualTo(Verdict.DIFFERENT);
@@ -131,7 +131,7 @@ class ReplayTest {
     @Test
     void afterALongRunOnlyTheLastStepsArePrintedAndNoneIsCompared() throws Exception {
         StepRecorder small = new StepRecorder(40_000);
-        Alone alone = new Alone(small, 17);
+        RecordedNode alone = new RecordedNode(small, 17);
         alone.runs(20_000);
         Path file = folder.resolve("long.dump.gz");
         write(small, file, "why");
@@ -146,7 +146,7 @@ class ReplayTest {
 
     @Test
     void aDumpThatIsCutOffIsRefused() throws Exception {
-        new Alone(stepRecorder, 17).runs(FEW_STEPS);
+        new RecordedNode(stepRecorder, 17).runs(FEW_STEPS);
         byte[] whole = Files.readAllBytes(dump("why"));
         Path part = folder.resolve("part.dump.gz");
 
@@ -154,7 +154,7 @@ class ReplayTest {
             Files.write(part, Arrays.copyOf(whole, length));
             assertThatThrownBy(() -> replay(part))
                     .as("the first %s of %s bytes", length, whole.length)
-                    .isInstanceOf(DumpRefused.class)
+                    .isInstanceOf(DumpFormatException.class)
                     .hasMessageContaining(part.toString());
         }
         assertThat(told).isEmpty();
@@ -162,7 +162,7 @@ class ReplayTest {
 
     @Test
     void aDumpWithAWrongByteIsRefusedOrStillWhole() throws Exception {
-        new Alone(stepRecorder, 17).runs(FEW_STEPS);
+        new RecordedNode(stepRecorder, 17).runs(FEW_STEPS);
         byte[] whole = Files.readAllBytes(dump("why"));
         Path wrong = folder.resolve("wrong.dump.gz");
         int refused = 0;
@@ -174,7 +174,7 @@ class ReplayTest {
             try {
                 // Some bytes of gzip's own header have no effect.
                 assertThat(replay(wrong)).isEqualTo(Verdict.EQUAL);
-            } catch (DumpRefused e) {
+            } catch (DumpFormatException e) {
                 assertThat(e).hasMessageContaining(wrong.toString());
                 refused++;
             }
@@ -184,7 +184,7 @@ class ReplayTest {
 
     @Test
     void aRefusalSaysWhatIsWrong() throws Exception {
-        new Alone(stepRecorder, 17).runs(SOME_STEPS);
+        new RecordedNode(stepRecorder, 17).runs(SOME_STEPS);
         Path dump = dump("why");
 
         assertRefused(
@@ -203,7 +203,7 @@ class ReplayTest {
                 "22sorvers",
                 "begins with a configuration that this version of flip cannot read");
         assertThatThrownBy(() -> replay(folder.resolve("nowhere")))
-                .isInstanceOf(DumpRefused.class)
+                .isInstanceOf(DumpFormatException.class)
                 .hasMessageContaining("cannot be read");
     }
 
@@ -244,16 +244,16 @@ class ReplayTest {
 
         for (Event event : events) {
             StringWriter line = new StringWriter();
-            LineWords.write(event, new PrintWriter(line));
+            DumpLineCodec.write(event, new PrintWriter(line));
             assertThat(line.toString()).doesNotContain("\n");
-            assertThat(new LineWords(line.toString()).next(Event.class)).isEqualTo(event);
+            assertThat(new DumpLineCodec(line.toString()).next(Event.class)).isEqualTo(event);
         }
         Set<Object> kinds = new TreeSet<>();
         events.forEach(event -> kinds.add(event.getClass().getSimpleName()));
         kinds.add("Received"); // Of a cluster, elsewhere.
         assertThat(kinds)
                 .isEqualTo(
-                        LineWords.records(Event.class)
+                        DumpLineCodec.records(Event.class)
                                 .map(Class::getSimpleName)
                                 .collect(Collectors.toCollection(TreeSet::new)));
     }
@@ -280,8 +280,8 @@ class ReplayTest {
         }
     }
 
-    private Verdict replay(Path file) throws DumpRefused {
-        return new Replay(file, AgreedCatalogReader::new, false, told::add).run();
+    private Verdict replay(Path file) throws DumpFormatException {
+        return new Replay(file, AgreedSpecReader::new, false, told::add).run();
     }
 
     private interface Change {
@@ -307,7 +307,7 @@ class ReplayTest {
             throws IOException {
         Path wrong = changed(file, text -> text.replaceFirst(part, other));
         assertThatThrownBy(() -> replay(wrong))
-                .isInstanceOf(DumpRefused.class)
+                .isInstanceOf(DumpFormatException.class)
                 .hasMessageContaining(wrong.toString())
                 .hasMessageContaining(sentence);
     }

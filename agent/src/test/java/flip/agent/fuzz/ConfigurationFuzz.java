@@ -2,14 +2,14 @@ package flip.agent.fuzz;
 
 import com.google.common.collect.ImmutableList;
 import flip.agent.api.PlanPreview;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problem;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Placement;
@@ -68,26 +68,26 @@ public final class ConfigurationFuzz {
     }
 
     private static void used(Settings settings) {
-        Catalog catalog = settings.catalog();
+        ClusterSpec clusterSpec = settings.clusterSpec();
         expect(
-                catalog.configuration().roster().find(settings.self()).isPresent(),
+                clusterSpec.configuration().roster().find(settings.self()).isPresent(),
                 "its own server is none");
-        placed(catalog);
-        for (ServerId id : catalog.configuration().roster().ids()) {
-            Catalog agreed = new AgreedCatalogReader(id).read(catalog.configuration().text());
+        placed(clusterSpec);
+        for (ServerId id : clusterSpec.configuration().roster().ids()) {
+            ClusterSpec agreed = new AgreedSpecReader(id).read(clusterSpec.configuration().text());
             expect(
-                    agreed.configuration().equals(catalog.configuration()),
+                    agreed.configuration().equals(clusterSpec.configuration()),
                     id + " reads another configuration than was agreed to");
             expect(
-                    !id.equals(settings.self()) || agreed.equals(catalog),
+                    !id.equals(settings.self()) || agreed.equals(clusterSpec),
                     "the agreed text means something else than the file");
         }
     }
 
-    private static void placed(Catalog catalog) {
-        for (SystemSpec spec : catalog.systems().values()) {
+    private static void placed(ClusterSpec clusterSpec) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             Map<String, ImmutableList<ServerId>> placed =
-                    Placement.of(spec, PlanPreview.allUp(catalog));
+                    Placement.of(spec, PlanPreview.allUp(clusterSpec));
             for (DataGroup group : spec.groups()) {
                 List<ServerId> owners = Objects.requireNonNull(placed.get(group.name()));
                 boolean replicated = spec.kind() == SystemSpec.Kind.REPLICATE;
@@ -103,8 +103,8 @@ public final class ConfigurationFuzz {
     /** Reads a text that another server proposes. It may be refused in one way only. */
     private static void offered(String text) {
         try {
-            Catalog catalog = new AgreedCatalogReader(new ServerId("a")).read(text);
-            placed(catalog);
+            ClusterSpec clusterSpec = new AgreedSpecReader(new ServerId("a")).read(text);
+            placed(clusterSpec);
         } catch (IllegalArgumentException e) {
             expect(
                     e.getClass() == IllegalArgumentException.class && e.getMessage() != null,

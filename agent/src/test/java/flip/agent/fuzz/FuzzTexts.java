@@ -1,6 +1,6 @@
 package flip.agent.fuzz;
 
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
 import java.util.List;
@@ -49,8 +49,7 @@ final class FuzzTexts {
 
     private static Offer offer(String text) {
         try {
-            ClusterConfig read =
-                    new AgreedCatalogReader(new ServerId("a")).read(text).configuration();
+            ClusterConfig read = new AgreedSpecReader(new ServerId("a")).read(text).configuration();
             return new Offer(read.version(), read.digest(), read.text());
         } catch (IllegalArgumentException e) {
             // A hostile server may name any version and digest.

@@ -23,33 +23,33 @@ public final class NodeFuzz {
     /** Entry point of the fuzzer. */
     public static void fuzzerTestOneInput(byte[] input) {
         Choices choices = new Choices(input);
-        Street street = new Street(List.of("a", "b", "c"));
-        Liar liar = new Liar(choices, street);
+        FuzzCluster fuzzCluster = new FuzzCluster(List.of("a", "b", "c"));
+        MessageForger forger = new MessageForger(choices, fuzzCluster);
         boolean oneIsMissing = choices.once(4);
-        for (House house : street.houses()) {
-            if (!(oneIsMissing && house.id().value().equals("c"))) {
-                house.starts();
+        for (FuzzNode testNode : fuzzCluster.testNodes()) {
+            if (!(oneIsMissing && testNode.id().value().equals("c"))) {
+                testNode.starts();
             }
         }
-        street.passes(Duration.ofMillis(choices.of(FIRST_MILLIS)));
+        fuzzCluster.passes(Duration.ofMillis(choices.of(FIRST_MILLIS)));
         for (int step = 0; step < MAX_STEPS && !choices.isOver(); step++) {
-            happens(choices, street, liar);
+            happens(choices, fuzzCluster, forger);
         }
-        street.houses().forEach(house -> house.isCutOff(false));
-        street.passes(Duration.ofMillis(400));
-        street.houses().forEach(house -> house.restarts(false));
-        street.passes(Duration.ofMillis(150));
+        fuzzCluster.testNodes().forEach(testNode -> testNode.isCutOff(false));
+        fuzzCluster.passes(Duration.ofMillis(400));
+        fuzzCluster.testNodes().forEach(testNode -> testNode.restarts(false));
+        fuzzCluster.passes(Duration.ofMillis(150));
     }
 
-    private static void happens(Choices choices, Street street, Liar liar) {
-        House house = choices.of(street.houses());
+    private static void happens(Choices choices, FuzzCluster fuzzCluster, MessageForger forger) {
+        FuzzNode testNode = choices.of(fuzzCluster.testNodes());
         switch (choices.below(16)) {
-            case 0, 1, 2 -> street.passes(Duration.ofMillis(choices.of(PAUSE_MILLIS)));
-            case 3 -> house.restarts(choices.once(3));
-            case 4 -> house.isCutOff(!house.isCutOff());
-            case 5 -> house.scriptsFail(choices.once(2));
+            case 0, 1, 2 -> fuzzCluster.passes(Duration.ofMillis(choices.of(PAUSE_MILLIS)));
+            case 3 -> testNode.restarts(choices.once(3));
+            case 4 -> testNode.isCutOff(!testNode.isCutOff());
+            case 5 -> testNode.scriptsFail(choices.once(2));
             case 6 ->
-                    house.step(
+                    testNode.step(
                             switch (choices.below(3)) {
                                 case 0 -> new Event.ClockJumped();
                                 case 1 ->
@@ -59,7 +59,7 @@ public final class NodeFuzz {
                             });
             default -> {
                 ServerId sender = new ServerId(choices.of(List.of("a", "b", "c", "d", "e")));
-                lie(house, liar.message(house, sender));
+                lie(testNode, forger.message(testNode, sender));
             }
         }
     }
@@ -68,14 +68,14 @@ public final class NodeFuzz {
      * Passes a message through bytes, as the network would. A message that cannot be decoded does
      * not arrive.
      */
-    private static void lie(House house, Message message) {
+    private static void lie(FuzzNode testNode, Message message) {
         Message read;
         try {
             read = Wire.decode(Wire.encode(message));
         } catch (WireException e) {
             return;
         }
-        house.received(read);
-        house.isLookedAt();
+        testNode.received(read);
+        testNode.isLookedAt();
     }
 }

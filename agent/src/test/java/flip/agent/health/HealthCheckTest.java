@@ -121,7 +121,7 @@ class HealthCheckTest {
 
     @Test
     void thePauseOfAServerThatFlapsGrowsAndIsForgiven() {
-        FlapPause pause = new FlapPause();
+        FlapDamping pause = new FlapDamping();
 
         assertThat(
                         Stream.of(0, 1, 2, 3, 60)

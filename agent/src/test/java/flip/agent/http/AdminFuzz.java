@@ -1,7 +1,7 @@
 package flip.agent.http;
 
+import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
-import flip.agent.api.PastEvent;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
@@ -41,7 +41,7 @@ public final class AdminFuzz {
         }
 
         @Override
-        public List<PastEvent> events(long afterId) {
+        public List<EventRecord> events(long afterId) {
             return List.of();
         }
 

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
-import flip.agent.api.PastEvent;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
@@ -58,7 +58,7 @@ class AdminServerTest {
         }
 
         @Override
-        public List<PastEvent> events(long afterId) {
+        public List<EventRecord> events(long afterId) {
             return List.of();
         }
 
@@ -256,7 +256,7 @@ class AdminServerTest {
         Path socket = bind(folder.resolve("flip.sock"), Health.HEALTHY).socket();
 
         assertThatThrownBy(() -> bind(socket, Health.DEGRADED))
-                .isInstanceOf(AdminRefused.class)
+                .isInstanceOf(AdminBindException.class)
                 .hasMessageContaining("another agent uses it")
                 .hasMessageContaining("set admin.socket");
         assertThat(get(socket, "/health")).contains("healthy");
@@ -298,7 +298,7 @@ class AdminServerTest {
         assertThat(server.socket()).doesNotExist();
     }
 
-    private AdminServer bind(Path socket, Health health) throws AdminRefused {
+    private AdminServer bind(Path socket, Health health) throws AdminBindException {
         AdminServer server = AdminServer.bind(socket, new Fixed(health));
         servers.add(server);
         return server;

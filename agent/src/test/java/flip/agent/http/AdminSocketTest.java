@@ -85,7 +85,8 @@ class AdminSocketTest {
         Path file = Files.createFile(AdminSocket.privatePath(socket));
         givenAway(file.resolveSibling(""));
 
-        assertThatThrownBy(() -> AdminSocket.privatePath(socket)).isInstanceOf(AdminRefused.class);
+        assertThatThrownBy(() -> AdminSocket.privatePath(socket))
+                .isInstanceOf(AdminBindException.class);
         assertThat(file).exists();
     }
 

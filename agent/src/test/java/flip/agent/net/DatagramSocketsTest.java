@@ -115,7 +115,7 @@ class DatagramSocketsTest {
         byte[] payload = Wire.encode(new Message(header, ack));
 
         assertThat(payload.length + Sealer.OVERHEAD_BYTES)
-                .isLessThanOrEqualTo(PayloadIntake.MAX_CHEAP_BYTES);
+                .isLessThanOrEqualTo(PacketHandler.MAX_CHEAP_BYTES);
     }
 
     private static DatagramSocket serverOf(TestPeer peer) throws Exception {
@@ -139,8 +139,8 @@ class DatagramSocketsTest {
         InetSocketAddress at = TestPeer.freePort("127.0.0.1");
         NetworkEventLog counts = new NetworkEventLog(System::nanoTime, line -> {});
         CompletableFuture<DatagramSockets> sockets = new CompletableFuture<>();
-        PayloadIntake closing =
-                new PayloadIntake(
+        PacketHandler closing =
+                new PacketHandler(
                         new Opener(keys), (from, way, payload) -> sockets.join().close(), counts);
         sockets.complete(new DatagramSockets(group.next(), at, closing, counts));
         List<Throwable> faults = new CopyOnWriteArrayList<>();

@@ -28,7 +28,7 @@ class FrameOpenerTest {
             new FrameOpener(
                     loop::add,
                     KEYS,
-                    new PayloadIntake(
+                    new PacketHandler(
                             new Opener(KEYS),
                             (from, way, payload) -> lengths.add(payload.length),
                             counts));

@@ -8,7 +8,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.WatchedAddresses;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,19 +27,19 @@ class MissingZoneTest {
                  "data": ["fe80::50%missing0"], "health": [{"ping": "fe80::ff%missing0"}]}}}}
             """;
 
-    private final Catalog catalog;
+    private final ClusterSpec clusterSpec;
 
     MissingZoneTest(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("flip.json"), TEXT);
         ReadResult read = ConfigurationFile.read(file, new LocalIdSource.Named("a"), false);
         assertThat(read).as(read.report()).isInstanceOf(ReadResult.Accepted.class);
-        catalog = ((ReadResult.Accepted) read).settings().catalog();
+        clusterSpec = ((ReadResult.Accepted) read).settings().clusterSpec();
     }
 
     @Test
     void aDatumIsReadWithoutItsZone() {
         assertThat(
-                        catalog.systems().values().stream()
+                        clusterSpec.systems().values().stream()
                                 .flatMap(it -> WatchedAddresses.of(it).stream()))
                 .containsExactly(InetAddresses.forString("fe80::50"));
     }
@@ -48,7 +48,7 @@ class MissingZoneTest {
     void aServerHasNoAddress() {
         try (ServerAddresses addresses =
                 new ServerAddresses(
-                        catalog.configuration().roster(), InetAddresses.forString("::1"))) {
+                        clusterSpec.configuration().roster(), InetAddresses.forString("::1"))) {
             assertThat(addresses.of(new ServerId("b"))).isEmpty();
         }
     }

@@ -35,7 +35,7 @@ final class TestPeer implements AutoCloseable {
     private int inTurn;
 
     private TestPeer(InetSocketAddress at, KeyRing keys, Duration transferTimeout)
-            throws BindRefused {
+            throws PortBindException {
         this.at = at;
         group =
                 new MultiThreadIoEventLoopGroup(
@@ -48,7 +48,7 @@ final class TestPeer implements AutoCloseable {
                             keys,
                             (from, way, payload) -> keep(from, payload),
                             transferTimeout);
-        } catch (BindRefused e) {
+        } catch (PortBindException e) {
             shutDown();
             throw e;
         }

@@ -10,7 +10,7 @@ import flip.agent.config.Settings;
 import flip.agent.driver.FakeDriver;
 import flip.membership.protocol.Moment;
 import flip.systems.Event;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Verb;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,8 +61,8 @@ class DriverAdapterTest {
                 () -> lease);
     }
 
-    private Catalog catalog(String policy) {
-        return settings(policy, "a").catalog();
+    private ClusterSpec clusterSpec(String policy) {
+        return settings(policy, "a").clusterSpec();
     }
 
     private Settings settings(String policy, String self) {
@@ -207,7 +207,7 @@ class DriverAdapterTest {
         runs(driverAdapter, Verb.ALIVE, "1");
         assertThat(renewals(driverAdapter)).as("no lease").isEmpty();
 
-        driverAdapter.use(catalog("freeze"));
+        driverAdapter.use(clusterSpec("freeze"));
         driverAdapter.renew();
         assertThat(renewals(driverAdapter)).hasSize(1);
     }
@@ -220,7 +220,7 @@ class DriverAdapterTest {
         runs(driverAdapter, Verb.ALIVE, "1");
         assertThat(renewals(driverAdapter)).hasSize(1);
 
-        driverAdapter.use(catalog("stop"));
+        driverAdapter.use(clusterSpec("stop"));
         driverAdapter.renew();
         driverAdapter.renew();
 

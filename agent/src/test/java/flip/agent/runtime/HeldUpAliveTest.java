@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import flip.agent.script.ScriptFolders;
+import flip.agent.script.ScriptResolver;
 import flip.systems.Event;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HeldUpAliveTest {
     private final Path folder;
     private final Path done;
-    private final OneNode one;
+    private final SingleNodeFixture one;
     private final AtomicLong sleptNanos = new AtomicLong();
     private final Queue<Thread> held = new ConcurrentLinkedQueue<>();
     private final CountDownLatch goOn = new CountDownLatch(1);
@@ -35,7 +35,7 @@ class HeldUpAliveTest {
     HeldUpAliveTest(@TempDir Path folder) {
         this.folder = folder;
         done = folder.resolve("done");
-        one = new OneNode(folder);
+        one = new SingleNodeFixture(folder);
     }
 
     /** I4: the thread of the script may be the first of the agent to run again. */
@@ -47,24 +47,27 @@ class HeldUpAliveTest {
         one.live(
                 one.holding(),
                 new AgentClock(System::nanoTime, this::wallNanos, Path.of("/dev/null")),
-                new ScriptFolders(List.of(folder), this::isTrusted),
+                new ScriptResolver(List.of(folder), this::isTrusted),
                 running -> {
                     try {
-                        await().atMost(OneNode.BOUND_SECONDS, SECONDS).until(() -> !held.isEmpty());
+                        await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
+                                .until(() -> !held.isEmpty());
                         running.node().execute(this::standStill);
-                        assertThat(standing.await(OneNode.BOUND_SECONDS, SECONDS)).isTrue();
+                        assertThat(standing.await(SingleNodeFixture.BOUND_SECONDS, SECONDS))
+                                .isTrue();
                         sleptNanos.set(Duration.ofHours(1).toNanos());
                         goOn.countDown();
-                        await().atMost(OneNode.BOUND_SECONDS, SECONDS).until(this::isRunOver);
+                        await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
+                                .until(this::isRunOver);
                         assertThat(done).doesNotExist();
                     } finally {
                         goOn.countDown(); // Otherwise the node could not be ended.
                         wake.countDown();
                     }
 
-                    await().atMost(OneNode.BOUND_SECONDS, SECONDS)
+                    await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
                             .until(() -> done.toFile().length() > 0);
-                    await().atMost(OneNode.BOUND_SECONDS, SECONDS)
+                    await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
                             .until(() -> last(Files.readAllLines(done)).startsWith("alive"));
                 });
 
@@ -84,13 +87,13 @@ class HeldUpAliveTest {
         one.live(
                 one.holding("192.0.2.1", "{\"interface\": \"eth9\"}"),
                 running -> {
-                    await().atMost(OneNode.BOUND_SECONDS, SECONDS)
+                    await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
                             .until(() -> Files.exists(folder.resolve("ask")));
                     Files.writeString(done, ""); // The start sweep has run down.
 
                     running.submit(new Event.Leave());
 
-                    running.nodeExit().get(OneNode.BOUND_SECONDS, SECONDS);
+                    running.nodeExit().get(SingleNodeFixture.BOUND_SECONDS, SECONDS);
                 });
 
         assertThat(one.broken()).isEmpty();

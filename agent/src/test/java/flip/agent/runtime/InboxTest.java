@@ -35,10 +35,10 @@ class InboxTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<Event> told = new ArrayList<>();
     private final Inbox inbox = new Inbox(channel.eventLoop(), told::add);
-    private final OneNode one;
+    private final SingleNodeFixture one;
 
     InboxTest(@TempDir Path folder) {
-        one = new OneNode(folder);
+        one = new SingleNodeFixture(folder);
     }
 
     static List<Event> reports() {
@@ -144,7 +144,7 @@ class InboxTest {
                                 events.forEach(loop::submit);
                                 loop.submit(new Event.Leave());
                             });
-                    running.nodeExit().get(OneNode.BOUND_SECONDS, TimeUnit.SECONDS);
+                    running.nodeExit().get(SingleNodeFixture.BOUND_SECONDS, TimeUnit.SECONDS);
                 });
         ByteArrayOutputStream dump = new ByteArrayOutputStream();
         one.stepRecorder().write(dump, "1", "test");

@@ -7,7 +7,7 @@ import flip.agent.config.Settings;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.systems.Event;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Questions to the node, its events, and errors on its thread. */
 class RunningNodeTest {
     private final Path folder;
-    private final OneNode one;
+    private final SingleNodeFixture one;
 
     RunningNodeTest(@TempDir Path folder) {
         this.folder = folder;
-        one = new OneNode(folder, RunningNodeTest::without);
+        one = new SingleNodeFixture(folder, RunningNodeTest::without);
     }
 
     @Test
@@ -58,8 +58,12 @@ class RunningNodeTest {
         one.live(
                 settings,
                 running ->
-                        assertThat(one.agreed().poll(OneNode.BOUND_SECONDS, TimeUnit.SECONDS))
-                                .isEqualTo(settings.catalog()));
+                        assertThat(
+                                        one.agreed()
+                                                .poll(
+                                                        SingleNodeFixture.BOUND_SECONDS,
+                                                        TimeUnit.SECONDS))
+                                .isEqualTo(settings.clusterSpec()));
 
         assertThat(one.broken()).isEmpty();
     }
@@ -99,12 +103,15 @@ class RunningNodeTest {
                     wrong.accept(running);
                     found.add(
                             Objects.requireNonNull(
-                                    one.broken().poll(OneNode.BOUND_SECONDS, TimeUnit.SECONDS)));
+                                    one.broken()
+                                            .poll(
+                                                    SingleNodeFixture.BOUND_SECONDS,
+                                                    TimeUnit.SECONDS)));
                 });
         return found.remove();
     }
 
-    private static Catalog without(String text) {
+    private static ClusterSpec without(String text) {
         throw new NoClassDefFoundError("somebody overwrote the jar: " + text);
     }
 }

@@ -11,8 +11,8 @@ import flip.agent.config.Settings;
 import flip.membership.protocol.Moment;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,8 +55,8 @@ class WatchAdapterTest {
                 () -> lease);
     }
 
-    private Catalog catalog(String type, String place) {
-        return settings(type, place).catalog();
+    private ClusterSpec clusterSpec(String type, String place) {
+        return settings(type, place).clusterSpec();
     }
 
     private Settings settings(String type, String place) {
@@ -84,7 +84,7 @@ class WatchAdapterTest {
                 "ip",
                 datum,
                 verb,
-                new Tool.Scripts("u", "d"),
+                new ResourceAgent.Scripts("u", "d"),
                 ON_ETH0,
                 environment,
                 Duration.ofSeconds(1),
@@ -154,12 +154,12 @@ class WatchAdapterTest {
     @Test
     void replicatedAddressesAreNotWatched() {
         isReady();
-        watchAdapter.use(catalog("replicate", "eth0"));
-        watchAdapter.use(catalog("shard", "eth0"));
+        watchAdapter.use(clusterSpec("replicate", "eth0"));
+        watchAdapter.use(clusterSpec("shard", "eth0"));
         raises("10.0.0.1", ETH0);
-        watchAdapter.use(catalog("replicate", "eth0"));
+        watchAdapter.use(clusterSpec("replicate", "eth0"));
         raises("10.0.0.2", ETH0);
-        watchAdapter.use(catalog("shard", "eth0"));
+        watchAdapter.use(clusterSpec("shard", "eth0"));
 
         fake.awaitHeard(lines -> lines.contains("watch ip 10.0.0.1 " + ON_ETH0));
         assertThat(fake.heard()).doesNotContain("watch ip 10.0.0.2 " + ON_ETH0);

@@ -25,7 +25,7 @@ class ArgumentsTest {
                         false,
                         ScriptRun.NO_LEASE);
 
-        try (ScriptRunner runner = new ScriptRunner(new ScriptFolders(List.of()))) {
+        try (ScriptRunner runner = new ScriptRunner(new ScriptResolver(List.of()))) {
             runner.run(run, lines::add).join();
         }
 

@@ -35,7 +35,7 @@ class CancelledScriptTest {
     void aRunThatIsCancelledMayHaveAShorterGraceThanTheRunner() throws IOException {
         Duration grace = Duration.ofMillis(50);
         scripts.with("deaf", "trap '' TERM", "touch ready", "while :; do sleep 1; done");
-        ScriptFolders folders = new ScriptFolders(List.of(scripts.folder));
+        ScriptResolver folders = new ScriptResolver(List.of(scripts.folder));
         try (ScriptRunner patient =
                 new ScriptRunner(
                         folders,
@@ -60,7 +60,7 @@ class CancelledScriptTest {
     @Test
     void aGraceThatHasBegunIsShortenedAndNeverMadeLonger() throws IOException {
         scripts.with("deaf", "trap ': >termed' TERM", "while :; do sleep 0.1; done");
-        ScriptFolders folders = new ScriptFolders(List.of(scripts.folder));
+        ScriptResolver folders = new ScriptResolver(List.of(scripts.folder));
         try (ScriptRunner patient =
                 new ScriptRunner(
                         folders,

@@ -33,7 +33,7 @@ class EndingRunsTest {
         scripts = new TestScripts(place);
         runner =
                 new ScriptRunner(
-                        new ScriptFolders(List.of(scripts.folder)),
+                        new ScriptResolver(List.of(scripts.folder)),
                         scripts.scratch,
                         SHORT,
                         new ProcessThreads("flip-test"),
@@ -109,7 +109,7 @@ class EndingRunsTest {
         CompletableFuture<RunOutcome> outcome;
         try (ScriptRunner busy =
                 new ScriptRunner(
-                        new ScriptFolders(List.of(scripts.folder)),
+                        new ScriptResolver(List.of(scripts.folder)),
                         scripts.scratch,
                         SHORT,
                         threads,

@@ -26,7 +26,7 @@ final class ManyRuns {
         byte[] ballast = new byte[BALLAST_BYTES];
         CountDownLatch up = new CountDownLatch(ScriptRunner.MAX_RELEASING);
         List<CompletableFuture<RunOutcome>> ends = new ArrayList<>();
-        try (ScriptRunner runner = new ScriptRunner(new ScriptFolders(List.of(folder)));
+        try (ScriptRunner runner = new ScriptRunner(new ScriptResolver(List.of(folder)));
                 RandomAccessFile lines = new RandomAccessFile(gate.toFile(), "rw")) {
             for (int i = 0; i < ScriptRunner.MAX_RELEASING; i++) {
                 ScriptRun run =

@@ -168,7 +168,7 @@ class NotStartedTest {
         ProcessThreads threads = TestScripts.threadsUnless(out);
         try (ScriptRunner runner =
                 new ScriptRunner(
-                        new ScriptFolders(List.of(scripts.folder)),
+                        new ScriptResolver(List.of(scripts.folder)),
                         scripts.scratch,
                         TestScripts.LONG,
                         threads,

@@ -62,7 +62,7 @@ class ScriptExecutionTest {
         return new ScriptExecution(
                 run,
                 line -> {},
-                new ScriptFolders(List.of(scripts.folder), this::slowly),
+                new ScriptResolver(List.of(scripts.folder), this::slowly),
                 pipes,
                 threads,
                 new HostProcesses(),

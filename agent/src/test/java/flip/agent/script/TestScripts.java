@@ -33,7 +33,7 @@ final class TestScripts implements AutoCloseable {
         scratch = Files.createDirectories(place.resolve("scratch"));
         runner =
                 new ScriptRunner(
-                        new ScriptFolders(List.of(folder)),
+                        new ScriptResolver(List.of(folder)),
                         scratch,
                         Duration.ofMillis(500),
                         new ProcessThreads("flip-test"),

@@ -2,7 +2,7 @@ package flip.agent.telemetry;
 
 import flip.agent.control.SideFiles;
 import flip.agent.fuzz.Folder;
-import flip.agent.script.OfferedPrograms;
+import flip.agent.script.ProgramAllowlist;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,9 +20,9 @@ public final class FilesFuzz {
             for (String name : List.of("keys", "agreed.json", "programs", "events")) {
                 Files.write(folder.path().resolve(name), input);
             }
-            OfferedPrograms.notedDirs(folder.path());
+            ProgramAllowlist.notedDirs(folder.path());
             SideFiles.read(folder.path());
-            try (EventFile events = new EventFile(folder.path())) {
+            try (EventJournal events = new EventJournal(folder.path())) {
                 events.after(0);
             }
         } catch (IOException e) {

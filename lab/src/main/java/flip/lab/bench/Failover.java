@@ -47,13 +47,13 @@ public final class Failover {
                     Scale.PART,
                     ManyAddresses.PART);
 
-    private final Options options;
+    private final BenchOptions options;
     private final PrintStream out;
     private final PrintStream progress;
     private final SplittableRandom random;
     private boolean failed;
 
-    private Failover(Options options, PrintStream out, PrintStream progress, long seed) {
+    private Failover(BenchOptions options, PrintStream out, PrintStream progress, long seed) {
         this.options = options;
         this.out = out;
         this.progress = progress;
@@ -65,9 +65,9 @@ public final class Failover {
     }
 
     private static int run(String[] words, PrintStream out, PrintStream progress) {
-        Options options;
+        BenchOptions options;
         try {
-            options = Options.read(words);
+            options = BenchOptions.read(words);
         } catch (ParameterException e) {
             progress.println(e.getMessage());
             e.getCommandLine().usage(progress);
@@ -88,21 +88,25 @@ public final class Failover {
     }
 
     private int measureAll() {
-        List<Part> parts = parts();
+        List<Benchmark> parts = parts();
         Page page = new Page(options.out(), INTRODUCTION, SECTIONS);
-        List<Entrant> entrants = entrants();
-        for (Part part : parts) {
+        List<ContenderSpec> contenderSpecs = contenderSpecs();
+        for (Benchmark part : parts) {
             if (options.wants(part)) {
-                measure(part, entrants.stream().filter(part::isFor).toList(), page);
+                measure(part, contenderSpecs.stream().filter(part::isFor).toList(), page);
             }
         }
         return failed ? 1 : 0;
     }
 
-    private void measure(Part part, List<Entrant> entrants, Page page) {
+    private void measure(Benchmark part, List<ContenderSpec> contenderSpecs, Page page) {
         Section section =
-                Turns.measure(
-                        part, entrants, entrant -> stand(entrant, part), Arena::letPass, progress);
+                BenchRunner.measure(
+                        part,
+                        contenderSpecs,
+                        contenderSpec -> stand(contenderSpec, part),
+                        BenchFixture::letPass,
+                        progress);
         failed |= !section.failures().isEmpty();
         if (section.isEmpty()) {
             failed = true;
@@ -116,60 +120,62 @@ public final class Failover {
         progress.println(part.name() + " is written to " + options.out());
     }
 
-    private List<Part> parts() {
+    private List<Benchmark> parts() {
         return List.of(
-                new CrashPart(options.runs().orElse(RUNS)),
-                new PlannedPart(options.runs().orElse(RUNS)),
-                new IsolationPart(options.runs().orElse(RUNS)),
-                new StartPart(options.runs().orElse(RUNS)),
-                new IdlePart(options.idle()));
+                new CrashBenchmark(options.runs().orElse(RUNS)),
+                new PlannedMoveBenchmark(options.runs().orElse(RUNS)),
+                new IsolationBenchmark(options.runs().orElse(RUNS)),
+                new StartupBenchmark(options.runs().orElse(RUNS)),
+                new IdleBenchmark(options.idle()));
     }
 
-    private List<Entrant> entrants() {
-        return Entrant.ALL.stream()
-                .filter(entrant -> options.wantsContender(entrant.program()))
+    private List<ContenderSpec> contenderSpecs() {
+        return ContenderSpec.ALL.stream()
+                .filter(contenderSpec -> options.wantsContender(contenderSpec.program()))
                 .filter(this::isThere)
                 .toList();
     }
 
-    private boolean isThere(Entrant entrant) {
+    private boolean isThere(ContenderSpec contenderSpec) {
         Optional<String> whyNot =
-                entrant.program().equals(Flip.PROGRAM) ? Flip.whyNot() : Keepalived.whyNot();
+                contenderSpec.program().equals(FlipContender.PROGRAM)
+                        ? FlipContender.whyNot()
+                        : Keepalived.whyNot();
         whyNot.ifPresent(
                 reason -> {
                     failed = true;
-                    progress.println(entrant.name() + " is left out: " + reason);
+                    progress.println(contenderSpec.name() + " is left out: " + reason);
                 });
         return whyNot.isEmpty();
     }
 
     /** Creates hosts, and starts the contender on all of them. */
-    private Stand stand(Entrant entrant, Part part) {
+    private RunningContender stand(ContenderSpec contenderSpec, Benchmark part) {
         Laboratory lab =
                 Laboratory.open(
                         List.of("flip", "flip1", "flip2"),
                         List.of(Contender.ADDRESS, Contender.OTHER_ADDRESS),
                         QUESTION_PERIOD);
         try {
-            return started(lab, entrant.contender().apply(lab), part);
+            return started(lab, contenderSpec.contender().apply(lab), part);
         } catch (RuntimeException e) {
             lab.close();
             throw e;
         }
     }
 
-    private Stand started(Laboratory lab, Contender contender, Part part) {
-        Arena arena = new Arena(lab, contender, random.split());
+    private RunningContender started(Laboratory lab, Contender contender, Benchmark part) {
+        BenchFixture benchFixture = new BenchFixture(lab, contender, random.split());
         try {
-            arena.startAll();
+            benchFixture.startAll();
         } catch (RuntimeException e) {
             contender.close();
             throw e;
         }
-        return new Stand() {
+        return new RunningContender() {
             @Override
-            public List<Figures> run(int number) {
-                return part.run(arena, number);
+            public List<Samples> run(int number) {
+                return part.run(benchFixture, number);
             }
 
             @Override

@@ -67,8 +67,8 @@ public final class Health {
     }
 
     private static String rows(Trouble trouble, int runs) {
-        Figures flip = measure(trouble, true);
-        Figures peer = measure(trouble, false);
+        Samples flip = measure(trouble, true);
+        Samples peer = measure(trouble, false);
         for (int run = 1; run < runs; run++) {
             flip = flip.and(measure(trouble, true));
             peer = peer.and(measure(trouble, false));
@@ -83,7 +83,7 @@ public final class Health {
         return String.format(Locale.ROOT, "%.2f", ours / theirs);
     }
 
-    private static Figures measure(Trouble trouble, boolean isFlip) {
+    private static Samples measure(Trouble trouble, boolean isFlip) {
         try (Laboratory lab =
                         Laboratory.open(
                                 List.of("flip", "flip1", "flip2"),
@@ -98,13 +98,13 @@ public final class Health {
                 peer.hosts().forEach(peer::start);
             }
             web.awaitAnswer(Contender.OWNER);
-            Arena.letPass(
+            BenchFixture.letPass(
                     SETTLE_TIME.plusNanos(
                             ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
             long before = web.awaitAnswer(Contender.OWNER);
             web.cause(trouble, Contender.OWNER);
-            Figures figures =
-                    Figures.millis(
+            Samples figures =
+                    Samples.millis(
                             trouble.toString(),
                             isFlip ? "flip" : peer.name(),
                             web.awaitAnswer(Contender.SUCCESSOR) - before);

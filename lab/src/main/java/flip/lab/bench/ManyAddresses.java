@@ -61,7 +61,7 @@ final class ManyAddresses {
             long started = System.nanoTime();
             agents.startAll();
             double allUp = secondsUntilHeld(lab, SERVERS, started);
-            Arena.letPass(PAUSE);
+            BenchFixture.letPass(PAUSE);
 
             long cut = System.nanoTime();
             lab.segment().pullCable(lab.host("a"));

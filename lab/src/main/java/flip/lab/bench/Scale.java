@@ -119,20 +119,20 @@ public final class Scale {
                 size > MAX_SERVERS_AT_ONE_SECOND
                         ? Timings.DOCUMENTED.withHalfTheHeartbeats()
                         : Timings.DOCUMENTED;
-        try (Crowd crowd = new Crowd(size, timings)) {
-            List<Integer> promised = crowd.promisedPackets();
-            Duration formed = crowd.start();
-            Arena.letPass(PAUSE);
-            Footprint before = crowd.footprint();
-            Map<String, Double> calm = crowd.packets(WATCHED);
-            Footprint after = crowd.footprint();
-            Duration first = crowd.crash();
-            Arena.letPass(PAUSE);
-            crowd.standStill(PAUSE);
-            Arena.letPass(PAUSE);
-            Map<String, Double> later = crowd.packets(PAUSE);
-            crowd.awaitAllUp();
-            Duration second = crowd.crash();
+        try (LargeCluster largeCluster = new LargeCluster(size, timings)) {
+            List<Integer> promised = largeCluster.promisedPackets();
+            Duration formed = largeCluster.start();
+            BenchFixture.letPass(PAUSE);
+            Footprint before = largeCluster.footprint();
+            Map<String, Double> calm = largeCluster.packets(WATCHED);
+            Footprint after = largeCluster.footprint();
+            Duration first = largeCluster.crash();
+            BenchFixture.letPass(PAUSE);
+            largeCluster.standStill(PAUSE);
+            BenchFixture.letPass(PAUSE);
+            Map<String, Double> later = largeCluster.packets(PAUSE);
+            largeCluster.awaitAllUp();
+            Duration second = largeCluster.crash();
             double used = after.processorTime().minus(before.processorTime()).toMillis();
             return String.format(
                     Locale.ROOT,
@@ -140,11 +140,11 @@ public final class Scale {
                     size,
                     timings,
                     formed.toMillis() / 1e3,
-                    Crowd.most(calm, true),
+                    LargeCluster.most(calm, true),
                     promised.get(0),
                     others(calm) + (promised.size() > 1 ? " of " + promised.get(1) : ""),
                     first.toMillis() / 1e3,
-                    Crowd.most(later, true),
+                    LargeCluster.most(later, true),
                     others(later),
                     second.toMillis() / 1e3,
                     100 * used / WATCHED.toMillis() / size,
@@ -154,7 +154,7 @@ public final class Scale {
 
     /** The most packets of a server without a vote. Small clusters have none. */
     private static String others(Map<String, Double> packets) {
-        double most = Crowd.most(packets, false);
+        double most = LargeCluster.most(packets, false);
         return most == 0 ? "" : String.format(Locale.ROOT, "%.0f", most);
     }
 }

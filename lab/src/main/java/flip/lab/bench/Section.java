@@ -4,7 +4,7 @@ import java.time.LocalDate;
 import java.util.List;
 
 /** Results of one part, as a section of the page. */
-record Section(Part part, FiguresTable table, List<String> failures) {
+record Section(Benchmark part, SamplesTable table, List<String> failures) {
     boolean isEmpty() {
         return table.isEmpty();
     }
@@ -35,9 +35,9 @@ record Section(Part part, FiguresTable table, List<String> failures) {
         }
         if (part.isFirstFault()) {
             return "%d runs of each contender, by turns. Each is the first fault of a cluster that has stood for %d s."
-                    .formatted(part.runs(), Turns.SETTLE_TIME.toSeconds());
+                    .formatted(part.runs(), BenchRunner.SETTLE_TIME.toSeconds());
         }
         return "%d runs of each contender, in turns of %d. All start anew for each turn."
-                .formatted(part.runs(), Turns.runsPerTurn(part));
+                .formatted(part.runs(), BenchRunner.runsPerTurn(part));
     }
 }

@@ -25,12 +25,12 @@ final class AliveIsEntitled implements Invariant {
         }
     }
 
-    private final Truth truth;
+    private final GroundTruth truth;
 
     /** Start of the time for which the plan has given a group to a server without a break. */
     private final TreeMap<Claim, Duration> since = new TreeMap<>();
 
-    AliveIsEntitled(Truth truth) {
+    AliveIsEntitled(GroundTruth truth) {
         this.truth = truth;
     }
 

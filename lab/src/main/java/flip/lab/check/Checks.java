@@ -25,7 +25,7 @@ public final class Checks {
     private long count;
 
     /** Creates all invariants, which compare what servers do with the truth. */
-    public Checks(Truth truth) {
+    public Checks(GroundTruth truth) {
         partition = new NothingMovesInPartition(truth);
         noLoss = new NoLoss(truth, chosenViews);
         tables = new DocumentedTables(truth);
@@ -104,8 +104,8 @@ public final class Checks {
     }
 
     /** The reason why that server could not release its data has been over for the guard. */
-    public void excusesEnd(ServerId server) {
-        each(invariant -> invariant.excusesEnd(server));
+    public void exemptionsEnd(ServerId server) {
+        each(invariant -> invariant.exemptionsEnd(server));
     }
 
     private void each(Consumer<Invariant> ask) {

@@ -40,9 +40,9 @@ public final class ChosenViews {
     private static final int ROUNDS_KEPT = 512;
 
     private final TreeMap<Term, View> byEpoch = new TreeMap<>();
-    private final TreeMap<Term, Electorate> byGeneration = new TreeMap<>();
+    private final TreeMap<Term, VoterSet> byGeneration = new TreeMap<>();
     private final TreeMap<Round, Proposal> open = new TreeMap<>(ROUNDS);
-    private final Ended ended = new Ended();
+    private final EndedIncarnations ended = new EndedIncarnations();
     private Optional<View> highest = Optional.empty();
     private long count;
 
@@ -50,7 +50,7 @@ public final class ChosenViews {
      * Takes in a persistent state that has become durable. Returns the choice that it completes, if
      * any.
      */
-    Optional<Choice> durable(ServerId server, PersistentState persistentState) {
+    Optional<ChosenView> durable(ServerId server, PersistentState persistentState) {
         if (persistentState.acceptedBallot().equals(Ballot.ZERO)) {
             return Optional.empty();
         }
@@ -65,7 +65,7 @@ public final class ChosenViews {
             throw new Violation(
                     "I1", "two views with ballot " + round + ": " + proposal.view() + ", " + view);
         }
-        Electorate electorate = electorate(round, view);
+        VoterSet electorate = electorate(round, view);
         if (!electorate.has(server, persistentState.identity())
                 || !proposal.accepted().add(server)
                 || proposal.accepted().size() != electorate.quorum()) {
@@ -74,7 +74,7 @@ public final class ChosenViews {
         return Optional.of(choose(round, view));
     }
 
-    private Choice choose(Round round, View view) {
+    private ChosenView choose(Round round, View view) {
         Term epoch = new Term(view.clusterId(), view.epoch());
         View same = byEpoch.get(epoch);
         if (same != null && !same.equals(view)) {
@@ -82,8 +82,7 @@ public final class ChosenViews {
                     "I1", "two views chosen for epoch " + view.epoch() + ": " + same + ", " + view);
         }
         byEpoch.put(epoch, view);
-        byGeneration.putIfAbsent(
-                new Term(view.clusterId(), view.generation()), Electorate.of(view));
+        byGeneration.putIfAbsent(new Term(view.clusterId(), view.generation()), VoterSet.of(view));
         if (highest.isEmpty() || isAhead(round, view, highest.get())) {
             highest = Optional.of(view);
         }
@@ -94,7 +93,7 @@ public final class ChosenViews {
         Optional<View> before =
                 Optional.ofNullable(byEpoch.get(new Term(view.clusterId(), view.epoch() - 1)));
         ended.chosen(view, before.orElse(View.NONE).serverStates());
-        return new Choice(round, view, before, same == null);
+        return new ChosenView(round, view, before, same == null);
     }
 
     /**
@@ -108,11 +107,11 @@ public final class ChosenViews {
         return view.succeeds(highest) || (round.generation() == 0 && !highest.succeeds(view));
     }
 
-    private Electorate electorate(Round round, View view) {
+    private VoterSet electorate(Round round, View view) {
         if (round.generation() == 0) {
-            return Electorate.forming(view);
+            return VoterSet.forming(view);
         }
-        Electorate found = byGeneration.get(new Term(round.clusterId(), round.generation()));
+        VoterSet found = byGeneration.get(new Term(round.clusterId(), round.generation()));
         if (found == null) {
             throw new Violation(
                     "I5", "accepted in a generation that nobody chose: " + round + ", " + view);
@@ -155,7 +154,7 @@ public final class ChosenViews {
      * since that one. Then they can find out what was chosen, and go on from there.
      */
     public boolean canGoOn(Map<ServerId, Long> identities, long clusterId, long fromGeneration) {
-        Collection<Electorate> ahead =
+        Collection<VoterSet> ahead =
                 byGeneration
                         .subMap(
                                 new Term(clusterId, fromGeneration),

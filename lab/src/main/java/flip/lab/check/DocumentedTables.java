@@ -9,9 +9,9 @@ import java.util.TreeSet;
 
 /** I9: the documented example ends in exactly the documented assignments. */
 public final class DocumentedTables {
-    private final Truth truth;
+    private final GroundTruth truth;
 
-    DocumentedTables(Truth truth) {
+    DocumentedTables(GroundTruth truth) {
         this.truth = truth;
     }
 

@@ -25,11 +25,11 @@ final class EpochsGrow implements Invariant {
         }
     }
 
-    private final Truth truth;
+    private final GroundTruth truth;
     private final TreeMap<Memory, Long> actedOn = new TreeMap<>();
     private final TreeMap<ServerId, Boolean> fresh = new TreeMap<>();
 
-    EpochsGrow(Truth truth) {
+    EpochsGrow(GroundTruth truth) {
         this.truth = truth;
     }
 

@@ -16,9 +16,9 @@ import java.util.Objects;
  * or released for such a one. Under {@code keep}, no datum is released for nobody.
  */
 final class FitComesFirst implements Invariant {
-    private final Truth truth;
+    private final GroundTruth truth;
 
-    FitComesFirst(Truth truth) {
+    FitComesFirst(GroundTruth truth) {
         this.truth = truth;
     }
 

@@ -25,7 +25,7 @@ public final class Hold {
     private final boolean driven;
 
     /** For each reason: the time until which nobody could run {@code down}. */
-    private final Map<Hindrance, Duration> hinderedUntil = new EnumMap<>(Hindrance.class);
+    private final Map<ReleaseBlocker, Duration> hinderedUntil = new EnumMap<>(ReleaseBlocker.class);
 
     /** End of the last {@code down} that fails, or takes longer than the guard allows. */
     private Duration failsAt = Duration.ofNanos(Long.MIN_VALUE / 2);
@@ -58,12 +58,12 @@ public final class Hold {
     }
 
     /** From now on, nobody can run {@code down} for it. */
-    void hinder(Hindrance why) {
+    void hinder(ReleaseBlocker why) {
         hinderedUntil.put(why, FOREVER);
     }
 
     /** The reason is gone. Whoever must release the thing knows that, and can. */
-    void free(Hindrance why, Duration now) {
+    void free(ReleaseBlocker why, Duration now) {
         hinderedUntil.replace(why, FOREVER, now);
     }
 

@@ -35,29 +35,29 @@ public final class Holds {
     }
 
     /** From now on, nobody can run {@code down} for that thing. */
-    public void blockRelease(ServerId server, DatumName datum, Hindrance why) {
+    public void blockRelease(ServerId server, DatumName datum, ReleaseBlocker why) {
         of(server, datum).ifPresent(hold -> hold.hinder(why));
     }
 
     /** From now on, nobody can run {@code down} for anything on that server. */
-    public void blockRelease(ServerId server, Hindrance why) {
+    public void blockRelease(ServerId server, ReleaseBlocker why) {
         byServer(server).forEach(hold -> hold.hinder(why));
     }
 
     /** From now on, nobody can run {@code down} for what scripts acquired on that server. */
-    public void blockScripts(ServerId server, Hindrance why) {
+    public void blockScripts(ServerId server, ReleaseBlocker why) {
         byServer(server).stream()
                 .filter(hold -> !hold.isDriven())
                 .forEach(hold -> hold.hinder(why));
     }
 
     /** The reason is gone, for everything on that server. */
-    public void free(ServerId server, Hindrance why, Duration now) {
+    public void free(ServerId server, ReleaseBlocker why, Duration now) {
         byServer(server).forEach(hold -> hold.free(why, now));
     }
 
     /** The reason is gone, for that thing. */
-    public void free(ServerId server, DatumName datum, Hindrance why, Duration now) {
+    public void free(ServerId server, DatumName datum, ReleaseBlocker why, Duration now) {
         of(server, datum).ifPresent(hold -> hold.free(why, now));
     }
 

@@ -27,7 +27,7 @@ public interface Invariant {
     default void durable(ServerId server, PersistentState persistentState) {}
 
     /** A quorum of voters has just now durably accepted a view. */
-    default void chosen(Choice choice) {}
+    default void chosen(ChosenView choice) {}
 
     /** The node started that run in its last step. */
     default void running(ServerId server, Run run, NodeStatus status) {}
@@ -45,5 +45,5 @@ public interface Invariant {
     default void onLastWill(ServerId server, Incarnation incarnation) {}
 
     /** The reason why that server could not release its data has been over for the guard. */
-    default void excusesEnd(ServerId server) {}
+    default void exemptionsEnd(ServerId server) {}
 }

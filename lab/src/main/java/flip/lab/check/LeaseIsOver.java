@@ -21,13 +21,13 @@ import java.util.Optional;
 final class LeaseIsOver implements Invariant {
     private record Disk(ServerId server, long identity) {}
 
-    private final Truth truth;
+    private final GroundTruth truth;
     private View latest = View.NONE;
 
     /** Highest incarnation that a last will of each disk has named. */
     private final Map<Disk, Long> willed = new LinkedHashMap<>();
 
-    LeaseIsOver(Truth truth) {
+    LeaseIsOver(GroundTruth truth) {
         this.truth = truth;
     }
 
@@ -90,7 +90,7 @@ final class LeaseIsOver implements Invariant {
     }
 
     @Override
-    public void chosen(Choice choice) {
+    public void chosen(ChosenView choice) {
         View view = choice.view();
         if (choice.anew()) {
             latest = view; // A server that was paused may write an older view later.

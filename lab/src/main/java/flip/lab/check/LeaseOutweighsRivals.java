@@ -11,9 +11,9 @@ import flip.systems.catalog.SystemSpec;
  * {@code yield}, it ends the hold at once.
  */
 final class LeaseOutweighsRivals implements Invariant {
-    private final Truth truth;
+    private final GroundTruth truth;
 
-    LeaseOutweighsRivals(Truth truth) {
+    LeaseOutweighsRivals(GroundTruth truth) {
         this.truth = truth;
     }
 

@@ -2,7 +2,7 @@ package flip.lab.check;
 
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Exclusion;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
@@ -32,10 +32,10 @@ public final class NoLoss {
     private static final ImmutableSet<HoldingState> TO_BE_RELEASED =
             ImmutableSet.of(HoldingState.RELEASING, HoldingState.UNKNOWN);
 
-    private final Truth truth;
+    private final GroundTruth truth;
     private final ChosenViews chosenViews;
 
-    NoLoss(Truth truth, ChosenViews chosenViews) {
+    NoLoss(GroundTruth truth, ChosenViews chosenViews) {
         this.truth = truth;
         this.chosenViews = chosenViews;
     }
@@ -114,7 +114,9 @@ public final class NoLoss {
     }
 
     private static boolean waitsForOperator(Exclusion entry) {
-        return Remark.in(entry).filter(it -> it.text().contains("flip failback")).isPresent();
+        return ServerCondition.in(entry)
+                .filter(it -> it.text().contains("flip failback"))
+                .isPresent();
     }
 
     /** Throws if anything is wrong now. */

@@ -5,10 +5,10 @@ import flip.membership.protocol.View;
 
 /** I11: an incarnation that was down or out in a chosen view is never up in a later one. */
 final class NoRevival implements Invariant {
-    private final Ended ended = new Ended();
+    private final EndedIncarnations ended = new EndedIncarnations();
 
     @Override
-    public void chosen(Choice choice) {
+    public void chosen(ChosenView choice) {
         if (!choice.anew()) {
             return;
         }

@@ -12,10 +12,10 @@ import flip.systems.catalog.Verb;
  * for what another host was heard to claim.
  */
 public final class NothingMovesInPartition implements Invariant {
-    private final Truth truth;
+    private final GroundTruth truth;
     private boolean partitioned;
 
-    NothingMovesInPartition(Truth truth) {
+    NothingMovesInPartition(GroundTruth truth) {
         this.truth = truth;
     }
 

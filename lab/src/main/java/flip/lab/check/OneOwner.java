@@ -14,9 +14,9 @@ import java.util.List;
  * Hold#isExcused}). For instance, its agent was paused or killed, and only that runs scripts.
  */
 final class OneOwner implements Invariant {
-    private final Truth truth;
+    private final GroundTruth truth;
 
-    OneOwner(Truth truth) {
+    OneOwner(GroundTruth truth) {
         this.truth = truth;
     }
 
@@ -29,7 +29,7 @@ final class OneOwner implements Invariant {
 
     /** An excuse has ended, so what was held too long counts again. */
     @Override
-    public void excusesEnd(ServerId server) {
+    public void exemptionsEnd(ServerId server) {
         truth.holds().byServer(server).forEach(hold -> check(hold.datum()));
     }
 
@@ -56,7 +56,7 @@ final class OneOwner implements Invariant {
      * may begin a new incarnation, and have a lease again, while a {@code down} of the former one
      * still fails.
      */
-    static boolean isExcused(Truth truth, Hold hold) {
+    static boolean isExcused(GroundTruth truth, Hold hold) {
         truth.status(hold.server())
                 .filter(status -> status.incarnation().isAfter(hold.incarnation()))
                 .ifPresent(later -> hold.outlive());

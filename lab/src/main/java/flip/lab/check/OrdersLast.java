@@ -9,7 +9,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.util.LinkedHashMap;
@@ -21,7 +21,7 @@ import java.util.Set;
  * Each later document was made from the one before it. No server acquires data against an order.
  */
 public final class OrdersLast implements Invariant {
-    private final Truth truth;
+    private final GroundTruth truth;
 
     /** The document from which each one was made. */
     private final Map<ConfigVersion, ConfigVersion> bases = new LinkedHashMap<>();
@@ -33,7 +33,7 @@ public final class OrdersLast implements Invariant {
 
     private long confirmed;
 
-    OrdersLast(Truth truth) {
+    OrdersLast(GroundTruth truth) {
         this.truth = truth;
     }
 
@@ -53,7 +53,7 @@ public final class OrdersLast implements Invariant {
     }
 
     @Override
-    public void chosen(Choice choice) {
+    public void chosen(ChosenView choice) {
         ConfigVersion next = choice.view().configVersion();
         chosenWith.put(next, choice.view());
         ConfigVersion before = choice.before().map(View::configVersion).orElse(next);
@@ -86,7 +86,7 @@ public final class OrdersLast implements Invariant {
                 || status.view().configVersion().version() != status.configurationVersion()) {
             return;
         }
-        Catalog document = truth.document(status.view().configVersion());
+        ClusterSpec document = truth.document(status.view().configVersion());
         SystemSpec spec = document.systems().get(run.system());
         if (spec != null
                 && spec.groups().stream()

@@ -40,7 +40,7 @@ final class QuorumAgreed implements Invariant {
 
     private record Granted(Incarnation incarnation, Duration at, Duration length) {}
 
-    private final Truth truth;
+    private final GroundTruth truth;
     private final ChosenViews chosenViews;
     private final TreeMap<Pair, Granted> grants = new TreeMap<>();
     private final TreeMap<ServerId, TreeMap<Long, Long>> lived = new TreeMap<>();
@@ -48,7 +48,7 @@ final class QuorumAgreed implements Invariant {
     private final LinkedHashMap<Term, Duration> begunAt = new LinkedHashMap<>();
     private final LinkedHashMap<Question, TreeMap<ServerId, Long>> agreed = new LinkedHashMap<>();
 
-    QuorumAgreed(Truth truth, ChosenViews chosenViews) {
+    QuorumAgreed(GroundTruth truth, ChosenViews chosenViews) {
         this.truth = truth;
         this.chosenViews = chosenViews;
     }
@@ -116,7 +116,7 @@ final class QuorumAgreed implements Invariant {
     }
 
     @Override
-    public void chosen(Choice choice) {
+    public void chosen(ChosenView choice) {
         View view = choice.view();
         boolean begins =
                 choice.before()

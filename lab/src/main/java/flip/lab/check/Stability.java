@@ -44,7 +44,7 @@ public final class Stability implements Invariant {
     }
 
     @Override
-    public void chosen(Choice choice) {
+    public void chosen(ChosenView choice) {
         if (!quiet.isEmpty() && choice.anew()) {
             throw new Violation("I8", "a view is chosen in the calm: " + choice.view());
         }

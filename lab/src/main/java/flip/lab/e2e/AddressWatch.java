@@ -13,7 +13,7 @@ public final class AddressWatch implements AutoCloseable {
     private record Place(int host, String address, int prefix, int interfaceIndex) {}
 
     private final Timeline timeline = new Timeline();
-    private final Alarm alarm = new Alarm("the watch on the addresses");
+    private final BackgroundFailure alarm = new BackgroundFailure("the watch on the addresses");
     private final Map<Integer, String> names = new HashMap<>();
     private final Set<Place> places = new HashSet<>();
     private final AddressSocket socket;

@@ -24,8 +24,8 @@ public final class Client implements AutoCloseable {
 
     static final int MAX_ANSWER_BYTES = 256;
 
-    private final Answers answers = new Answers();
-    private final Alarm alarm = new Alarm("the client");
+    private final ClientResponses answers = new ClientResponses();
+    private final BackgroundFailure alarm = new BackgroundFailure("the client");
     private final List<InetAddress> addresses;
     private final Duration period;
     private final DatagramChannel channel;
@@ -67,7 +67,7 @@ public final class Client implements AutoCloseable {
     }
 
     /** All answers so far. Throws if the client itself failed. */
-    public Answers answers() {
+    public ClientResponses answers() {
         alarm.check();
         return answers;
     }
@@ -119,7 +119,7 @@ public final class Client implements AutoCloseable {
             InetAddress address = addresses.get(buffer.getInt());
             long askedAt = buffer.getLong();
             String host = StandardCharsets.UTF_8.decode(buffer).toString();
-            answers.add(address.getHostAddress(), new Answers.Answer(host, askedAt, now));
+            answers.add(address.getHostAddress(), new ClientResponses.Answer(host, askedAt, now));
             buffer.clear();
         }
     }

@@ -63,7 +63,7 @@ public final class Laboratory implements AutoCloseable {
     }
 
     /** Record of which host answered the client, and when. */
-    public Answers answers() {
+    public ClientResponses answers() {
         responders.check();
         return client.answers();
     }

@@ -10,12 +10,12 @@ import java.util.List;
 final class Namespaces implements AutoCloseable {
     private final List<Netns> namespaces = new ArrayList<>();
     private final Thread onShutdown = new Thread(this::remove, "lab-cleanup");
-    private final String prefix = Owner.self().newPrefix();
+    private final String prefix = NamespaceOwner.self().newPrefix();
 
     private Namespaces() {}
 
     static Namespaces open() {
-        Owner.removeLeftovers();
+        NamespaceOwner.removeLeftovers();
         Namespaces opened = new Namespaces();
         Runtime.getRuntime().addShutdownHook(opened.onShutdown);
         return opened;

@@ -28,7 +28,7 @@ public final class Responders implements AutoCloseable {
                     Path.of("/proc/sys/net/ipv6/ip_nonlocal_bind"));
 
     private final Selector selector;
-    private final Alarm alarm = new Alarm("the responders");
+    private final BackgroundFailure alarm = new BackgroundFailure("the responders");
     private final Thread thread = new Thread(this::answer, "lab-responders");
     private volatile boolean closing;
 

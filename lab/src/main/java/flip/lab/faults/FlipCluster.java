@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** flip's agents on three to five servers. */
-final class FlipCluster implements Subject {
+final class FlipCluster implements SystemUnderTest {
     private static final String DRIVER = "ip_driver";
     private static final Duration END_TIMEOUT = Duration.ofSeconds(40);
 
@@ -30,12 +30,12 @@ final class FlipCluster implements Subject {
     private final Preparation preparation;
     private final Map<String, Daemon> running = new TreeMap<>();
 
-    FlipCluster(Laboratory lab, Cell cell, Setup setup) {
+    FlipCluster(Laboratory lab, FaultScenario scenario, Setup setup) {
         this.lab = lab;
-        this.timings = cell.timings();
+        this.timings = scenario.timings();
         this.driven = setup.isDriven();
-        this.preparation = cell.preparation();
-        this.file = file(lab, cell).policy(setup.isStop() ? "stop" : "freeze");
+        this.preparation = scenario.preparation();
+        this.file = file(lab, scenario).policy(setup.isStop() ? "stop" : "freeze");
         if (driven) {
             file.driver(DRIVER);
             file.system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
@@ -48,13 +48,13 @@ final class FlipCluster implements Subject {
      * Configuration of the cluster: the documented one if that has the right size. Otherwise each
      * server carries the addresses.
      */
-    private static ClusterFile file(Laboratory lab, Cell cell) {
-        if (cell.size().isDocumented()) {
-            return ClusterFile.documented(lab.hosts(), cell.timings());
+    private static ClusterFile file(Laboratory lab, FaultScenario scenario) {
+        if (scenario.size().isDocumented()) {
+            return ClusterFile.documented(lab.hosts(), scenario.timings());
         }
-        ClusterFile file = ClusterFile.bare(cell.timings());
+        ClusterFile file = ClusterFile.bare(scenario.timings());
         lab.hosts().servers().forEach(host -> file.server(host, true));
-        file.addresses(cell.size().addressList().toArray(String[]::new));
+        file.addresses(scenario.size().addressList().toArray(String[]::new));
         return file;
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Debian's keepalived on two servers, for comparison. */
-final class KeepalivedPair implements Subject {
+final class KeepalivedPair implements SystemUnderTest {
     private final Laboratory lab;
     private final Keepalived keepalived;
 

@@ -68,29 +68,29 @@ public final class Matrix {
         return matrix.measureAll();
     }
 
-    private List<Cell> cells() {
-        return Cells.all(options.scale()).stream().filter(options::wants).toList();
+    private List<FaultScenario> scenarios() {
+        return FaultScenarios.all(options.scale()).stream().filter(options::wants).toList();
     }
 
     private void list() {
         Duration all = Duration.ZERO;
-        for (Cell cell : cells()) {
-            int runs = options.runsOf(cell);
-            Duration length = cell.estimate(options.setups(), runs);
-            all = all.plus(length.dividedBy(atATime(cell)));
+        for (FaultScenario scenario : scenarios()) {
+            int runs = options.runsOf(scenario);
+            Duration length = scenario.estimate(options.setups(), runs);
+            all = all.plus(length.dividedBy(atATime(scenario)));
             out.printf(
                     "%-34s %3d runs of %d setups, about %s%n",
-                    cell.name(),
-                    runs * cell.variants(),
-                    cell.setups().stream().filter(options.setups()::contains).count(),
+                    scenario.name(),
+                    runs * scenario.variants(),
+                    scenario.setups().stream().filter(options.setups()::contains).count(),
                     minutes(length));
         }
         out.println("all: about " + minutes(all));
     }
 
     /** Number of cells that are measured at the same time as that one, including it. */
-    private int atATime(Cell cell) {
-        return cell.alone() ? 1 : options.atATime();
+    private int atATime(FaultScenario scenario) {
+        return scenario.alone() ? 1 : options.atATime();
     }
 
     private static String minutes(Duration length) {
@@ -100,35 +100,43 @@ public final class Matrix {
 
     private int measureAll() {
         progress.println("phases of the faults grow from seed " + seed);
-        List<Cell> all = Cells.all(options.scale());
+        List<FaultScenario> all = FaultScenarios.all(options.scale());
         Page page =
-                new Page(options.out(), Introduction.TEXT, all.stream().map(Cell::name).toList());
+                new Page(
+                        options.out(),
+                        Introduction.TEXT,
+                        all.stream().map(FaultScenario::name).toList());
         Set<Setup> setups = setups();
-        List<Cell> wanted = cells().stream().filter(this::isToMeasure).toList();
+        List<FaultScenario> wanted = scenarios().stream().filter(this::isToMeasure).toList();
         measure(wanted, setups, page);
         out.println(wanted.size() + " cells, " + violations.size() + " violations");
         violations.forEach(each -> out.println("- " + each));
         return violations.isEmpty() ? 0 : 1;
     }
 
-    private boolean isToMeasure(Cell cell) {
-        if (options.resume() && isOnPage(cell)) {
-            progress.println(cell.name() + " is on the page");
+    private boolean isToMeasure(FaultScenario scenario) {
+        if (options.resume() && isOnPage(scenario)) {
+            progress.println(scenario.name() + " is on the page");
             return false;
         }
-        return isPossible(cell);
+        return isPossible(scenario);
     }
 
-    private void measure(List<Cell> cells, Set<Setup> setups, Page page) {
-        cells.stream().filter(Cell::alone).forEach(cell -> measure(cell, setups, page));
-        measureBesideEachOther(cells.stream().filter(cell -> !cell.alone()).toList(), setups, page);
+    private void measure(List<FaultScenario> scenarios, Set<Setup> setups, Page page) {
+        scenarios.stream()
+                .filter(FaultScenario::alone)
+                .forEach(scenario -> measure(scenario, setups, page));
+        measureBesideEachOther(
+                scenarios.stream().filter(scenario -> !scenario.alone()).toList(), setups, page);
     }
 
-    private void measureBesideEachOther(List<Cell> cells, Set<Setup> setups, Page page) {
+    private void measureBesideEachOther(
+            List<FaultScenario> scenarios, Set<Setup> setups, Page page) {
         ExecutorService workers = Executors.newFixedThreadPool(options.atATime());
         try {
             List<Future<?>> all = new ArrayList<>();
-            cells.forEach(cell -> all.add(workers.submit(() -> measure(cell, setups, page))));
+            scenarios.forEach(
+                    scenario -> all.add(workers.submit(() -> measure(scenario, setups, page))));
             for (Future<?> each : all) {
                 each.get();
             }
@@ -142,16 +150,16 @@ public final class Matrix {
         }
     }
 
-    private boolean isPossible(Cell cell) {
-        Optional<String> whyNot = cell.preparation().whyNot();
-        whyNot.ifPresent(why -> violations.add(cell.name() + " is left out: " + why));
+    private boolean isPossible(FaultScenario scenario) {
+        Optional<String> whyNot = scenario.preparation().whyNot();
+        whyNot.ifPresent(why -> violations.add(scenario.name() + " is left out: " + why));
         return whyNot.isEmpty();
     }
 
-    private boolean isOnPage(Cell cell) {
+    private boolean isOnPage(FaultScenario scenario) {
         try {
             return Files.exists(options.out())
-                    && Files.readAllLines(options.out()).contains("## " + cell.name());
+                    && Files.readAllLines(options.out()).contains("## " + scenario.name());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -167,29 +175,30 @@ public final class Matrix {
         return setups;
     }
 
-    private void measure(Cell cell, Set<Setup> setups, Page page) {
-        CellSection section =
-                new CellTurns(
-                                cell,
+    private void measure(FaultScenario scenario, Set<Setup> setups, Page page) {
+        ScenarioSection section =
+                new ScenarioRunner(
+                                scenario,
                                 setups,
                                 seed,
                                 Repository.root().resolve("lab/target/faults"),
                                 progress)
-                        .measure(options.runsOf(cell));
-        write(cell, section, page);
+                        .measure(options.runsOf(scenario));
+        write(scenario, section, page);
     }
 
     /** Writes a section to the page, one at a time. */
-    private synchronized void write(Cell cell, CellSection section, Page page) {
-        section.violations().forEach(each -> violations.add(cell.name() + ": " + each));
+    private synchronized void write(FaultScenario scenario, ScenarioSection section, Page page) {
+        section.violations().forEach(each -> violations.add(scenario.name() + ": " + each));
         if (section.isEmpty()) {
-            progress.println("nothing was measured of " + cell.name());
+            progress.println("nothing was measured of " + scenario.name());
             return;
         }
         LocalDate today = LocalDate.now(ZoneId.systemDefault());
         String text =
-                section.markdown(today, Runtime.getRuntime().availableProcessors(), atATime(cell));
-        page.replace(cell.name(), text);
-        out.println("## " + cell.name() + "\n\n" + text);
+                section.markdown(
+                        today, Runtime.getRuntime().availableProcessors(), atATime(scenario));
+        page.replace(scenario.name(), text);
+        out.println("## " + scenario.name() + "\n\n" + text);
     }
 }

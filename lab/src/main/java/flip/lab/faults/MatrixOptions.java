@@ -36,7 +36,7 @@ final class MatrixOptions {
     private boolean list;
 
     @Option(names = "--cell", paramLabel = "NAME", description = "A cell to measure. Default: all.")
-    private List<String> cells = new ArrayList<>();
+    private List<String> scenarios = new ArrayList<>();
 
     @Option(
             names = "--runs",
@@ -104,9 +104,10 @@ final class MatrixOptions {
     private void validate() {
         runs.ifPresent(it -> checkRange("--runs", it, MAX_RUNS));
         checkRange("--at-a-time", atATime, MAX_PARALLEL_CELLS);
-        for (String name : cells) {
+        for (String name : scenarios) {
             checkArgument(
-                    Cells.all(Scale.WHOLE).stream().anyMatch(cell -> cell.name().equals(name)),
+                    FaultScenarios.all(Scale.WHOLE).stream()
+                            .anyMatch(scenario -> scenario.name().equals(name)),
                     "no cell \"%s\": bin/faults --list says which there are",
                     name);
         }
@@ -166,13 +167,13 @@ final class MatrixOptions {
     }
 
     /** Number of runs for each variant of a cell. */
-    int runsOf(Cell cell) {
-        return runs.orElse(quick ? 1 : cell.runs());
+    int runsOf(FaultScenario scenario) {
+        return runs.orElse(quick ? 1 : scenario.runs());
     }
 
-    boolean wants(Cell cell) {
-        return (cells.isEmpty() || cells.contains(cell.name()))
-                && cell.setups().stream().anyMatch(this::isSelected);
+    boolean wants(FaultScenario scenario) {
+        return (scenarios.isEmpty() || scenarios.contains(scenario.name()))
+                && scenario.setups().stream().anyMatch(this::isSelected);
     }
 
     /** Returns the page to write. By default, a trial does not go to the documents. */

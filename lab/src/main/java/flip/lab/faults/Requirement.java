@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param of whether the limit is for the worst run, the median, or the sum of all runs
  * @param limit highest value that is allowed
  */
-record Requirement(Measure measure, Of of, double limit) {
+record Requirement(Metric measure, Of of, double limit) {
     /** Value that a limit is for. */
     enum Of {
         WORST,
@@ -17,15 +17,15 @@ record Requirement(Measure measure, Of of, double limit) {
         SUM
     }
 
-    static Requirement worst(Measure measure, double limit) {
+    static Requirement worst(Metric measure, double limit) {
         return new Requirement(measure, Of.WORST, limit);
     }
 
-    static Requirement median(Measure measure, double limit) {
+    static Requirement median(Metric measure, double limit) {
         return new Requirement(measure, Of.MEDIAN, limit);
     }
 
-    static Requirement sum(Measure measure, double limit) {
+    static Requirement sum(Metric measure, double limit) {
         return new Requirement(measure, Of.SUM, limit);
     }
 

@@ -1,16 +1,16 @@
 package flip.lab.faults;
 
 import com.google.common.collect.Maps;
-import flip.lab.e2e.Answers;
 import flip.lab.e2e.BusyLoops;
+import flip.lab.e2e.ClientResponses;
 import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
+import flip.lab.e2e.DirectProber;
 import flip.lab.e2e.Host;
-import flip.lab.e2e.Inquiry;
 import flip.lab.e2e.Laboratory;
 import flip.lab.e2e.Netns;
+import flip.lab.e2e.ResponseHistory;
 import flip.lab.e2e.Segment;
-import flip.lab.e2e.Serving;
 import flip.lab.e2e.Timeline;
 import flip.lab.e2e.Timings;
 import flip.lab.measure.Contender;
@@ -45,16 +45,16 @@ final class Testbed implements AutoCloseable {
     private static final Duration POLL_PERIOD = Duration.ofMillis(20);
 
     private final Laboratory lab;
-    private final Inquiry inquiry;
-    private final Subject subject;
+    private final DirectProber directProber;
+    private final SystemUnderTest subject;
     private final Size size;
     private Map<String, String> home = Map.of();
     private List<String> replaced = List.of(Contender.OWNER);
     private final List<BusyLoops> load = new ArrayList<>();
 
-    private Testbed(Laboratory lab, Inquiry inquiry, Subject subject, Size size) {
+    private Testbed(Laboratory lab, DirectProber directProber, SystemUnderTest subject, Size size) {
         this.lab = lab;
-        this.inquiry = inquiry;
+        this.directProber = directProber;
         this.subject = subject;
         this.size = size;
     }
@@ -63,14 +63,15 @@ final class Testbed implements AutoCloseable {
      * Creates hosts, starts the program on all its servers, and waits until each address is in its
      * place.
      */
-    static Testbed open(Cell cell, Setup setup) {
-        Size size = cell.size();
+    static Testbed open(FaultScenario scenario, Setup setup) {
+        Size size = scenario.size();
         List<String> addresses = size.addressList();
         Laboratory lab = Laboratory.open(size.serverList(), addresses, period(addresses.size()));
         try {
-            Inquiry inquiry =
-                    Inquiry.open(lab.hosts(), addresses, period(addresses.size() * size.servers()));
-            Testbed testbed = new Testbed(lab, inquiry, subject(lab, cell, setup), size);
+            DirectProber directProber =
+                    DirectProber.open(
+                            lab.hosts(), addresses, period(addresses.size() * size.servers()));
+            Testbed testbed = new Testbed(lab, directProber, subject(lab, scenario, setup), size);
             try {
                 testbed.startAll();
             } catch (RuntimeException e) {
@@ -86,11 +87,11 @@ final class Testbed implements AutoCloseable {
         }
     }
 
-    private static Subject subject(Laboratory lab, Cell cell, Setup setup) {
+    private static SystemUnderTest subject(Laboratory lab, FaultScenario scenario, Setup setup) {
         if (setup.isFlip()) {
-            return new FlipCluster(lab, cell, setup);
+            return new FlipCluster(lab, scenario, setup);
         }
-        return new KeepalivedPair(lab, cell.timings().equals(Timings.DOCUMENTED) ? "1" : "0.1");
+        return new KeepalivedPair(lab, scenario.timings().equals(Timings.DOCUMENTED) ? "1" : "0.1");
     }
 
     private static Duration period(int questions) {
@@ -112,7 +113,7 @@ final class Testbed implements AutoCloseable {
         return size.addressList().stream().allMatch(each -> timeline.holders(each).size() == 1);
     }
 
-    Subject subject() {
+    SystemUnderTest subject() {
         return subject;
     }
 
@@ -128,12 +129,12 @@ final class Testbed implements AutoCloseable {
         return lab.timeline();
     }
 
-    Answers answers() {
+    ClientResponses answers() {
         return lab.answers();
     }
 
-    Serving serving() {
-        return inquiry.serving();
+    ResponseHistory serving() {
+        return directProber.serving();
     }
 
     Segment segment() {
@@ -199,19 +200,19 @@ final class Testbed implements AutoCloseable {
         hosts.forEach(host -> subject.start(host.name()));
     }
 
-    void kill(Subject.Who who) {
+    void kill(SystemUnderTest.Who who) {
         signal(List.of(owner()), who, Netns.KILL);
     }
 
-    void pause(Collection<Host> hosts, Subject.Who who) {
+    void pause(Collection<Host> hosts, SystemUnderTest.Who who) {
         signal(hosts, who, Daemon.STOP);
     }
 
-    void resume(Collection<Host> hosts, Subject.Who who) {
+    void resume(Collection<Host> hosts, SystemUnderTest.Who who) {
         signal(hosts, who, Daemon.CONTINUE);
     }
 
-    private void signal(Collection<Host> hosts, Subject.Who who, int number) {
+    private void signal(Collection<Host> hosts, SystemUnderTest.Who who, int number) {
         for (Host host : hosts) {
             subject.processes(host.name(), who).forEach(each -> Netns.signal(each, number));
         }
@@ -339,7 +340,7 @@ final class Testbed implements AutoCloseable {
     private void closeSubjectAndInquiry() {
         endLoad();
         subject.close();
-        inquiry.close();
+        directProber.close();
     }
 
     @Override

@@ -25,70 +25,71 @@ public final class Sim {
     private static final int MAX_LENGTH = 600;
 
     private final PrintStream out;
-    private final Wishes wishes;
+    private final SimOptions simOptions;
 
-    private Sim(PrintStream out, Wishes wishes) {
+    private Sim(PrintStream out, SimOptions simOptions) {
         this.out = out;
-        this.wishes = wishes;
+        this.simOptions = simOptions;
     }
 
     /** Runs what the command line asks for. */
     public static void main(String[] arguments) throws InterruptedException {
-        Wishes wishes;
+        SimOptions simOptions;
         try {
-            wishes = Wishes.read(arguments);
+            simOptions = SimOptions.read(arguments);
         } catch (ParameterException e) {
             System.err.println(e.getMessage());
             e.getCommandLine().usage(System.err);
             System.exit(2);
             return;
         }
-        if (wishes.help()) {
-            CommandLine.usage(wishes, System.out);
+        if (simOptions.help()) {
+            CommandLine.usage(simOptions, System.out);
             return;
         }
-        Sim sim = new Sim(System.out, wishes);
+        Sim sim = new Sim(System.out, simOptions);
         System.exit(sim.holds() ? 0 : 1);
     }
 
     private boolean holds() throws InterruptedException {
-        if (wishes.seed().isPresent()) {
+        if (simOptions.seed().isPresent()) {
             return replay();
         }
-        if (wishes.storm().isPresent()) {
-            return calmsDown(wishes.storm().get());
+        if (simOptions.storm().isPresent()) {
+            return calmsDown(simOptions.storm().get());
         }
-        return wishes.length().isPresent() ? soak(wishes.length().get()) : search();
+        return simOptions.length().isPresent() ? soak(simOptions.length().get()) : search();
     }
 
     private boolean replay() {
-        long seed = wishes.seed().orElseThrow();
-        Swarm swarm = wishes.minimise() ? minimised(seed) : wishes.swarm();
-        Report report = Seed.replay(seed, swarm, wishes.rules(), out::println, wishes.messages());
+        long seed = simOptions.seed().orElseThrow();
+        Swarm swarm = simOptions.minimise() ? minimised(seed) : simOptions.swarm();
+        Report report =
+                Seed.replay(seed, swarm, simOptions.rules(), out::println, simOptions.messages());
         line(report);
         return report.violation().isEmpty();
     }
 
     /** The same family, with no more faults than the violation needs. */
     private Swarm minimised(long seed) {
-        Report first = Seed.run(seed, wishes.swarm(), wishes.rules());
+        Report first = Seed.run(seed, simOptions.swarm(), simOptions.rules());
         if (first.violation().isEmpty()) {
-            return wishes.swarm();
+            return simOptions.swarm();
         }
-        EnumSet<Fault> faults = Minimiser.faults(first, wishes.swarm(), wishes.rules());
+        EnumSet<Fault> faults = Minimiser.faults(first, simOptions.swarm(), simOptions.rules());
         out.println("needs only: " + faults);
-        return wishes.swarm().allowing(faults);
+        return simOptions.swarm().allowing(faults);
     }
 
     private boolean search() throws InterruptedException {
         long began = System.nanoTime();
         List<Report> reports =
                 Search.run(
-                        wishes.first(),
-                        wishes.seconds(),
-                        wishes.swarm(),
-                        wishes.rules(),
-                        wishes.goesOn(),
+                        simOptions.first(),
+                        simOptions.seconds(),
+                        simOptions.swarm(),
+                        simOptions.rules(),
+                        simOptions.goesOn(),
                         this::line);
         out.println(Totals.words(reports, (System.nanoTime() - began) / 1_000_000));
         return reports.stream().allMatch(report -> report.violation().isEmpty());
@@ -96,10 +97,10 @@ public final class Sim {
 
     /** Disturbs a cluster for the wanted number of simulated seconds. */
     private boolean calmsDown(int servers) {
-        Storm storm = new Storm(servers, wishes.first());
-        RandomGenerator random = new SplittableRandom(wishes.first());
+        Storm storm = new Storm(servers, simOptions.first());
+        RandomGenerator random = new SplittableRandom(simOptions.first());
         List<Disturbance> kinds = List.of(Disturbance.values());
-        long disturbances = wishes.seconds() / Storm.CYCLE.toSeconds();
+        long disturbances = simOptions.seconds() / Storm.CYCLE.toSeconds();
         long calm = 0;
         double most = 0;
         for (int number = 1; number <= disturbances; number++) {
@@ -122,7 +123,7 @@ public final class Sim {
                 "%d servers, %d s: calm after %d of %d disturbances, at most %.2f times the regular"
                         + " messages%n",
                 servers,
-                wishes.seconds(),
+                simOptions.seconds(),
                 calm,
                 disturbances,
                 most);
@@ -130,7 +131,7 @@ public final class Sim {
     }
 
     private boolean soak(Duration length) throws InterruptedException {
-        Soak soak = new Soak(out, wishes, this::line);
+        Soak soak = new Soak(out, simOptions, this::line);
         return soak.run(length).stream().allMatch(report -> report.violation().isEmpty());
     }
 
@@ -155,7 +156,7 @@ public final class Sim {
                                 it ->
                                         String.format(
                                                 "%n  VIOLATED %s%n  replay: bin/sim --seed %d %s",
-                                                abridged(it), report.seed(), wishes.words()))
+                                                abridged(it), report.seed(), simOptions.words()))
                         .orElse(""));
     }
 }

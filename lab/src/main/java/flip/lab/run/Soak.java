@@ -24,24 +24,24 @@ final class Soak {
     private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
 
     private final PrintStream out;
-    private final Wishes wishes;
+    private final SimOptions simOptions;
     private final Consumer<Report> violated;
     private final List<Report> reports = new ArrayList<>();
     private final long began = System.nanoTime();
     private long toldAt = began;
 
-    Soak(PrintStream out, Wishes wishes, Consumer<Report> violated) {
+    Soak(PrintStream out, SimOptions simOptions, Consumer<Report> violated) {
         this.out = out;
-        this.wishes = wishes;
+        this.simOptions = simOptions;
         this.violated = violated;
     }
 
     List<Report> run(Duration length) throws InterruptedException {
         List<Report> all =
                 Search.run(
-                        wishes.first(),
-                        wishes.swarm(),
-                        wishes.rules(),
+                        simOptions.first(),
+                        simOptions.swarm(),
+                        simOptions.rules(),
                         report -> {
                             came(report);
                             return System.nanoTime() - began < length.toNanos();
@@ -67,14 +67,14 @@ final class Soak {
     }
 
     private void minimise(Report report) {
-        EnumSet<Fault> needed = Minimiser.faults(report, wishes.swarm(), wishes.rules());
-        Swarm smaller = wishes.swarm().allowing(needed);
-        Path file = wishes.folder().resolve("seed-" + report.seed() + ".txt");
+        EnumSet<Fault> needed = Minimiser.faults(report, simOptions.swarm(), simOptions.rules());
+        Swarm smaller = simOptions.swarm().allowing(needed);
+        Path file = simOptions.folder().resolve("seed-" + report.seed() + ".txt");
         try {
-            Files.createDirectories(wishes.folder());
+            Files.createDirectories(simOptions.folder());
             try (PrintWriter words = new PrintWriter(Files.newBufferedWriter(file))) {
                 words.println("needs only: " + needed);
-                Seed.replay(report.seed(), smaller, wishes.rules(), words::println, false);
+                Seed.replay(report.seed(), smaller, simOptions.rules(), words::println, false);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);

@@ -5,8 +5,8 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +18,8 @@ import java.util.TreeSet;
  * force since its start, and from the messages that it received. Messages to other servers are
  * lost.
  */
-final class AddressBook implements CatalogReader {
-    private final CatalogReader reader;
+final class AddressBook implements ClusterSpecReader {
+    private final ClusterSpecReader reader;
 
     /** All configurations that this process has read. */
     private final List<ClusterConfig> configurations = new ArrayList<>();
@@ -30,18 +30,18 @@ final class AddressBook implements CatalogReader {
     private Optional<View> awaited = Optional.empty();
 
     /** Creates the address book of a process that begins with that file. */
-    AddressBook(CatalogReader reader, String file) {
+    AddressBook(ClusterSpecReader reader, String file) {
         this.reader = reader;
         take(read(file).configuration());
     }
 
     @Override
-    public Catalog read(String text) {
-        Catalog catalog = reader.read(text);
-        if (!configurations.contains(catalog.configuration())) {
-            configurations.add(catalog.configuration());
+    public ClusterSpec read(String text) {
+        ClusterSpec clusterSpec = reader.read(text);
+        if (!configurations.contains(clusterSpec.configuration())) {
+            configurations.add(clusterSpec.configuration());
         }
-        return catalog;
+        return clusterSpec;
     }
 
     /** The view puts its configuration in force, as soon as that has been read. */

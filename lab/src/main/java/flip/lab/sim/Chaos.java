@@ -33,23 +33,25 @@ final class Chaos {
      */
     private final RandomGenerator rosters;
 
-    private final Course plan;
+    private final Scenario plan;
     private final List<Fault> events;
     private final EnumMap<Fault, Long> counts = new EnumMap<>(Fault.class);
     private final TreeMap<ServerId, Long> suspendedAt = new TreeMap<>();
     private final Operator operator;
-    private final Orders orders;
+    private final RandomCommands orders;
     private boolean mayLoseMajority;
     private int era;
 
-    Chaos(Cluster cluster, Course plan) {
+    Chaos(Cluster cluster, Scenario plan) {
         this.cluster = cluster;
         this.plan = plan;
         simulation = cluster.simulation();
         random = simulation.random("chaos");
         rosters = simulation.random("rosters");
         operator = new Operator(cluster, simulation.random("operator"));
-        orders = new Orders(cluster, plan.layout().servers(), simulation.random("orders"));
+        orders =
+                new RandomCommands(
+                        cluster, plan.simConfig().servers(), simulation.random("orders"));
         events = plan.faults().stream().filter(Fault::isEvent).toList();
     }
 
@@ -77,23 +79,26 @@ final class Chaos {
 
     /** Starts the faults. */
     void begin() {
-        long timeout = cluster.layout().timing().pingTimeout().toNanos();
+        long timeout = cluster.simConfig().timing().pingTimeout().toNanos();
         double loss = has(Fault.LOSS) ? 0.3 * random.nextDouble() : 0;
         double twice = has(Fault.DUPLICATION) ? 0.3 * random.nextDouble() : 0;
         long jitter = has(Fault.JITTER) ? random.nextLong(timeout / 8) : 50_000;
         double late = has(Fault.LATENESS) ? 0.05 * random.nextDouble() : 0;
         long delay = 50_000 + random.nextLong(timeout / 40);
-        cluster.network().weather(new Weather(delay, jitter, loss, twice, late, 3 * spanNanos()));
+        cluster.network()
+                .networkConditions(
+                        new NetworkConditions(delay, jitter, loss, twice, late, 3 * spanNanos()));
         double failing = has(Fault.SCRIPT_FAILURE) ? 0.3 * random.nextDouble() : 0;
         double hanging = has(Fault.SCRIPT_HANG) ? 0.1 * random.nextDouble() : 0;
         double slow = has(Fault.SLOW_SCRIPT) ? 0.2 * random.nextDouble() : 0;
-        Habits habits = Habits.good(cluster.guard().toNanos()).withFaults(failing, hanging, slow);
+        ScriptBehavior scriptBehavior =
+                ScriptBehavior.good(cluster.guard().toNanos()).withFaults(failing, hanging, slow);
         boolean late1 = has(Fault.LATE_TIMERS);
         boolean slowly = has(Fault.SLOW_DRIVER);
         for (SimHost host : cluster.hosts()) {
-            host.scripts().habits(habits);
+            host.scripts().scriptBehavior(scriptBehavior);
             long most = slowly ? spans(0, 3) : 0;
-            host.drivers().all().forEach(it -> it.habits(slowly ? 0.2 : 0, most, false));
+            host.drivers().all().forEach(it -> it.scriptBehavior(slowly ? 0.2 : 0, most, false));
             host.lateness(late1 ? cluster.guard().toNanos() / 50 : 20_000);
             host.disk().latency(Math.round(cluster.guard().toNanos() / 10.0 * random.nextDouble()));
         }
@@ -271,13 +276,13 @@ final class Chaos {
      */
     private boolean areEnoughForComers(Map<ServerId, Long> identities) {
         View highest = cluster.checks().chosenViews().highest().orElseThrow();
-        Set<ServerId> seats = cluster.layout().voters();
+        Set<ServerId> seats = cluster.simConfig().voters();
         long voting =
                 identities.entrySet().stream()
                         .filter(entry -> seats.contains(entry.getKey()))
                         .filter(entry -> votes(highest, entry.getKey(), entry.getValue()))
                         .count();
-        return highest.voters().equals(seats) || voting >= cluster.layout().quorum();
+        return highest.voters().equals(seats) || voting >= cluster.simConfig().quorum();
     }
 
     private static boolean votes(View view, ServerId server, long identity) {
@@ -295,7 +300,7 @@ final class Chaos {
     }
 
     private void become(SimHost host, Fitness fitness) {
-        String system = any(cluster.layout().systems()).name();
+        String system = any(cluster.simConfig().systems()).name();
         host.becomes(system, fitness);
         later(spans(0.1, 8), () -> host.becomes(system, Fitness.FIT));
     }
@@ -312,7 +317,7 @@ final class Chaos {
     }
 
     private void reportStray(SimHost host) {
-        SystemSpec system = any(cluster.layout().systems());
+        SystemSpec system = any(cluster.simConfig().systems());
         String datum = any(any(system.groups()).data()).id();
         host.deliver(new Event.Found(system.name(), datum));
     }
@@ -326,7 +331,7 @@ final class Chaos {
             return;
         }
         host.kill();
-        long wait = Math.round(cluster.layout().timing().pingTimeout().toNanos() * 0.4);
+        long wait = Math.round(cluster.simConfig().timing().pingTimeout().toNanos() * 0.4);
         if (release) {
             simulation.after(random.nextLong(wait), host::release);
             later(wait + spans(0, 2), () -> cluster.startUnlessOff(host));
@@ -364,10 +369,13 @@ final class Chaos {
 
     private void reconfigure(SimHost host) {
         if (host.isRunning() && cluster.checks().chosenViews().highest().isPresent()) {
-            Layout usual = Mutation.of(cluster.layout(), random);
-            Layout next =
+            SimConfig usual = ConfigChange.of(cluster.simConfig(), random);
+            SimConfig next =
                     rosters.nextInt(ROSTER_SHARE) == 0
-                            ? Mutation.ofRoster(cluster.layout(), plan.layout().servers(), rosters)
+                            ? ConfigChange.ofRoster(
+                                            cluster.simConfig(),
+                                            plan.simConfig().servers(),
+                                            rosters)
                                     .orElse(usual)
                             : usual;
             // An agent refuses a file that does not name its server.
@@ -381,10 +389,10 @@ final class Chaos {
         era++;
         simulation.trace().log(simulation.nowNanos(), "!", () -> "calm");
         cluster.network().mendAll();
-        cluster.network().weather(Weather.HEALTHY);
-        Habits habits = Habits.good(cluster.guard().toNanos());
+        cluster.network().networkConditions(NetworkConditions.HEALTHY);
+        ScriptBehavior scriptBehavior = ScriptBehavior.good(cluster.guard().toNanos());
         for (SimHost host : cluster.hosts()) {
-            host.scripts().habits(habits);
+            host.scripts().scriptBehavior(scriptBehavior);
             host.drivers().all().forEach(Driver::hurry);
             host.lateness(20_000);
             host.disk().latency(Math.min(2_000_000, cluster.guard().toNanos() / 20));
@@ -398,7 +406,7 @@ final class Chaos {
         return operator;
     }
 
-    Orders orders() {
+    RandomCommands orders() {
         return orders;
     }
 

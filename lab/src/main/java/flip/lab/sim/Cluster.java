@@ -3,10 +3,10 @@ package flip.lab.sim;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.lab.check.Checks;
+import flip.lab.check.GroundTruth;
 import flip.lab.check.Hold;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
-import flip.lab.check.Truth;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
 import flip.membership.protocol.ConfigVersion;
@@ -18,8 +18,8 @@ import flip.systems.DriverLease;
 import flip.systems.Event;
 import flip.systems.NodeExit;
 import flip.systems.NodeStatus;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -32,43 +32,44 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /** All servers of one run, and the network between them. Scenarios act on this class. */
-final class Cluster implements Truth, Surroundings {
+final class Cluster implements GroundTruth, SimEnvironment {
     /** Time until a process that begins anew is there again. */
     private static final long RESTART_NANOS = 100_000_000;
 
     private final Simulation simulation;
-    private final CoreMaker maker;
+    private final CoreFactory maker;
     private Rules rules;
-    private final LayoutText reader = new LayoutText();
+    private final SimConfigCodec reader = new SimConfigCodec();
     private final Holds holds = new Holds();
     private final Checks checks = new Checks(this);
     private final Network network;
     private final SharedSegment segment;
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
-    private final Desk desk;
-    private Layout layout;
+    private final SimConfigProposer proposer;
+    private SimConfig simConfig;
     private Duration guard;
     private Duration shortestGrant;
     private Duration longestBinding;
     private final Set<ServerId> off = new TreeSet<>();
     private boolean servesLeavers = true;
 
-    Cluster(Simulation simulation, CoreMaker maker, Rules rules, Layout layout) {
+    Cluster(Simulation simulation, CoreFactory maker, Rules rules, SimConfig simConfig) {
         this.simulation = simulation;
         this.maker = maker;
         this.rules = rules;
-        this.layout = layout;
-        desk = new Desk(simulation, reader, checks);
-        guard = layout.timing().guard();
-        shortestGrant = layout.timing().longestBinding();
+        this.simConfig = simConfig;
+        proposer = new SimConfigProposer(simulation, reader, checks);
+        guard = simConfig.timing().guard();
+        shortestGrant = simConfig.timing().longestBinding();
         longestBinding = shortestGrant;
-        layout.systems().forEach(system -> systems.put(system.name(), system));
-        String text = LayoutText.write(layout);
-        Habits habits = Habits.good(guard.toNanos());
+        simConfig.systems().forEach(system -> systems.put(system.name(), system));
+        String text = SimConfigCodec.write(simConfig);
+        ScriptBehavior scriptBehavior = ScriptBehavior.good(guard.toNanos());
         ImmutableSortedMap.Builder<ServerId, SimHost> made = ImmutableSortedMap.naturalOrder();
-        for (Server server : layout.servers()) {
-            SimHost host = new SimHost(server.id(), simulation, this, checks, holds, habits, text);
+        for (Server server : simConfig.servers()) {
+            SimHost host =
+                    new SimHost(server.id(), simulation, this, checks, holds, scriptBehavior, text);
             host.disk().latency(Math.min(2_000_000, guard.toNanos() / 20));
             host.lateness(Math.min(1_000_000, guard.toNanos() / 500));
             made.put(server.id(), host);
@@ -124,8 +125,8 @@ final class Cluster implements Truth, Surroundings {
     }
 
     /** Configuration with the highest version that was ever offered. */
-    Layout layout() {
-        return layout;
+    SimConfig simConfig() {
+        return simConfig;
     }
 
     /** Longest sum of {@code ping_timeout} and {@code guard} of all configurations. */
@@ -144,23 +145,23 @@ final class Cluster implements Truth, Surroundings {
     }
 
     /** An operator writes another configuration, and has it read on that host. */
-    void offer(SimHost host, Layout changed) {
+    void offer(SimHost host, SimConfig changed) {
         simulation.trace().log(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
-        layout = changed;
+        simConfig = changed;
         Duration span = changed.timing().longestBinding();
         guard = guard.compareTo(changed.timing().guard()) < 0 ? guard : changed.timing().guard();
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
         longestBinding = longestBinding.compareTo(span) > 0 ? longestBinding : span;
         changed.systems().forEach(system -> systems.put(system.name(), system));
-        desk.reload(host, LayoutText.write(changed));
+        proposer.reload(host, SimConfigCodec.write(changed));
     }
 
-    Desk desk() {
-        return desk;
+    SimConfigProposer proposer() {
+        return proposer;
     }
 
     /** First host of that layout whose process runs. */
-    Optional<SimHost> anyOf(Layout some) {
+    Optional<SimHost> anyOf(SimConfig some) {
         return hosts().stream().filter(host -> host.isRunning() && some.has(host.id())).findFirst();
     }
 
@@ -193,13 +194,14 @@ final class Cluster implements Truth, Surroundings {
     // Surroundings of a host.
 
     @Override
-    public CatalogReader reader() {
+    public ClusterSpecReader reader() {
         return reader;
     }
 
     @Override
-    public Core process(SimHost host, CatalogReader reading, Moment now, RandomGenerator random) {
-        desk.started(host);
+    public Core process(
+            SimHost host, ClusterSpecReader reading, Moment now, RandomGenerator random) {
+        proposer.started(host);
         return maker.create(
                 host.id(),
                 reading.read(reader.first(host.file()).configuration().text()),
@@ -224,7 +226,7 @@ final class Cluster implements Truth, Surroundings {
     public DriverLease leaseOf(String system, Moment now, Moment quorumLease) {
         return DriverLease.of(
                 system(system).map(SystemSpec::policy).orElse(SystemSpec.NoQuorumPolicy.FREEZE),
-                layout.timing(),
+                simConfig.timing(),
                 quorumLease,
                 now);
     }
@@ -328,7 +330,7 @@ final class Cluster implements Truth, Surroundings {
     }
 
     @Override
-    public Catalog document(ConfigVersion version) {
+    public ClusterSpec document(ConfigVersion version) {
         return reader.find(version);
     }
 }

@@ -41,7 +41,7 @@ final class Disk {
 
     /** State that a process reads when it starts now. */
     Optional<PersistentState> persistentState() {
-        return durable.map(Bytes::promise);
+        return durable.map(MessageDecoder::promise);
     }
 
     void latency(long nanos) {

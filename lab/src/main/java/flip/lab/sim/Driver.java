@@ -9,7 +9,7 @@ import flip.systems.Event;
 import flip.systems.LastWillMessages;
 import flip.systems.Run;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -32,19 +32,19 @@ final class Driver {
 
     private final String name;
     private final Simulation simulation;
-    private final Surroundings surroundings;
+    private final SimEnvironment simEnvironment;
     private final Clock clock;
     private final Scripts scripts;
     private final Agent agent;
     private final RandomGenerator random;
 
     /** Everything that this process holds, or may hold. */
-    private final DriverStock has;
+    private final SimDriverHoldings has;
 
     private final DriverRuns runs;
 
     private final LeaseEnds leases;
-    private final HandedWill will;
+    private final SimLastWill will;
     private final SimDriverProcess process;
 
     /** Whether a running agent wants this driver. */
@@ -63,7 +63,7 @@ final class Driver {
             String name,
             ServerId server,
             Simulation simulation,
-            Surroundings surroundings,
+            SimEnvironment simEnvironment,
             Checks checks,
             Holds holds,
             Clock clock,
@@ -71,16 +71,17 @@ final class Driver {
             Agent agent) {
         this.name = name;
         this.simulation = simulation;
-        this.surroundings = surroundings;
+        this.simEnvironment = simEnvironment;
         this.clock = clock;
         this.scripts = scripts;
         this.agent = agent;
         random = simulation.random("driver " + name + " " + server);
         runs = new DriverRuns(agent::deliver);
-        Excuses excuses = new Excuses(server, simulation, surroundings, checks, holds);
-        has = new DriverStock(server, holds, scripts, random, excuses);
+        InvariantExemptions exemptions =
+                new InvariantExemptions(server, simulation, simEnvironment, checks, holds);
+        has = new SimDriverHoldings(server, holds, scripts, random, exemptions);
         leases = new LeaseEnds(simulation, clock, this::releaseExpired);
-        will = new HandedWill(server, simulation, surroundings, checks);
+        will = new SimLastWill(server, simulation, simEnvironment, checks);
         process = new SimDriverProcess(simulation, clock);
     }
 
@@ -88,8 +89,8 @@ final class Driver {
      * Sets the share of releases that fail, their longest time, and whether the driver forgets
      * failed ones.
      */
-    void habits(double failing, long nanos, boolean forgetful) {
-        has.habits(failing, forgetful);
+    void scriptBehavior(double failing, long nanos, boolean forgetful) {
+        has.scriptBehavior(failing, forgetful);
         slowNanos = nanos;
     }
 
@@ -155,7 +156,7 @@ final class Driver {
         }
         Moment now = clock.at(simulation.nowNanos());
         for (DatumName datum : has.things()) {
-            leases.renew(datum.system(), surroundings.leaseOf(datum.system(), now, quorumLease));
+            leases.renew(datum.system(), simEnvironment.leaseOf(datum.system(), now, quorumLease));
         }
         leases.lookLater();
         // The quorum's lease changes only in a step of the node.
@@ -175,7 +176,7 @@ final class Driver {
         }
         Moment now = clock.at(simulation.nowNanos());
         if (run.verb() == Verb.ALIVE) {
-            DriverLease lease = surroundings.leaseOf(run.system(), now, quorumLease);
+            DriverLease lease = simEnvironment.leaseOf(run.system(), now, quorumLease);
             if (untold > 0 || !lease.until().isAfter(now)) {
                 runs.unleased(run);
                 return false;
@@ -201,7 +202,7 @@ final class Driver {
     }
 
     private boolean isMine(Run run) {
-        return run.tool().equals(new Tool.Driver(name));
+        return run.resourceAgent().equals(new ResourceAgent.Driver(name));
     }
 
     private static DatumName datum(Run run) {
@@ -345,7 +346,7 @@ final class Driver {
     /** The faults are over, so what hangs goes on. */
     void hurry() {
         slowNanos = 0;
-        has.habits(0, false);
+        has.scriptBehavior(0, false);
         release.run();
     }
 
@@ -364,7 +365,7 @@ final class Driver {
     private void diesSoon() {
         process.enters(SimDriverPhase.LAST_WORDS);
         process.later(
-                HandedWill.TAKES_NANOS,
+                SimLastWill.TAKES_NANOS,
                 () -> {
                     process.enters(SimDriverPhase.ENDING); // What is asked for from now on waits.
                     tellOfEnd("its lease has ended");

@@ -9,7 +9,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.LastWillMessages;
 import flip.systems.Run;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -23,7 +23,7 @@ final class Drivers {
     Drivers(
             ServerId server,
             Simulation simulation,
-            Surroundings surroundings,
+            SimEnvironment simEnvironment,
             Checks checks,
             Holds holds,
             Clock clock,
@@ -37,7 +37,7 @@ final class Drivers {
                             name,
                             server,
                             simulation,
-                            surroundings,
+                            simEnvironment,
                             checks,
                             holds,
                             clock,
@@ -97,8 +97,8 @@ final class Drivers {
     // What the node asks for.
 
     /** Hands a run to its driver. Returns whether it begins at once. */
-    boolean run(Run run, Tool.Driver tool, Moment quorumLease) {
-        return of(tool.named()).run(run, quorumLease);
+    boolean run(Run run, ResourceAgent.Driver resourceAgent, Moment quorumLease) {
+        return of(resourceAgent.named()).run(run, quorumLease);
     }
 
     /** Cancels a run. Returns whether a driver had it and had not even begun. */

@@ -14,15 +14,15 @@ import java.util.random.RandomGenerator;
  */
 final class Network {
     /** Fate of one message, in a scenario made by hand. */
-    enum Fate {
+    enum Delivery {
         DELIVER,
         DROP
     }
 
     /** Decides on the fate of messages, in a scenario made by hand. */
     @FunctionalInterface
-    interface Judge {
-        Fate decide(ServerId from, ServerId to, Message message);
+    interface DeliveryPolicy {
+        Delivery decide(ServerId from, ServerId to, Message message);
     }
 
     /** Receiver of messages. */
@@ -37,8 +37,8 @@ final class Network {
     private final TreeMap<ServerId, Integer> indices = new TreeMap<>();
     private final int[][] cuts;
     private final long[][] extraNanos;
-    private Weather weather = Weather.HEALTHY;
-    private Judge judge = (from, to, message) -> Fate.DELIVER;
+    private NetworkConditions networkConditions = NetworkConditions.HEALTHY;
+    private DeliveryPolicy judge = (from, to, message) -> Delivery.DELIVER;
     private long sent;
     private long bytes;
     private int largest;
@@ -59,31 +59,35 @@ final class Network {
         bytes += packet.length;
         largest = Math.max(largest, packet.length);
         simulation.trace().count(simulation.nowNanos(), Arrays.hashCode(packet));
-        if (judge.decide(from, to, message) == Fate.DROP) {
+        if (judge.decide(from, to, message) == Delivery.DROP) {
             return;
         }
-        if (isCut(from, to) || random.nextDouble() < weather.loss()) {
+        if (isCut(from, to) || random.nextDouble() < networkConditions.loss()) {
             return;
         }
         carry(from, to, packet);
-        if (weather.duplication() > 0 && random.nextDouble() < weather.duplication()) {
+        if (networkConditions.duplication() > 0
+                && random.nextDouble() < networkConditions.duplication()) {
             carry(from, to, packet);
         }
     }
 
     private void carry(ServerId from, ServerId to, byte[] packet) {
         long delay =
-                weather.delayNanos()
+                networkConditions.delayNanos()
                         + extraNanos[index(from)][index(to)]
-                        + Math.round(-Math.log(1 - random.nextDouble()) * weather.jitterNanos());
-        if (weather.lateness() > 0 && random.nextDouble() < weather.lateness()) {
-            delay += random.nextLong(weather.lateNanos());
+                        + Math.round(
+                                -Math.log(1 - random.nextDouble())
+                                        * networkConditions.jitterNanos());
+        if (networkConditions.lateness() > 0
+                && random.nextDouble() < networkConditions.lateness()) {
+            delay += random.nextLong(networkConditions.lateNanos());
         }
         simulation.after(
                 delay,
                 () -> {
                     if (!isCut(from, to)) {
-                        receiver.arrived(to, Bytes.message(packet));
+                        receiver.arrived(to, MessageDecoder.message(packet));
                     }
                 });
     }
@@ -114,11 +118,11 @@ final class Network {
         extraNanos[index(from)][index(to)] = nanos;
     }
 
-    void weather(Weather now) {
-        weather = now;
+    void networkConditions(NetworkConditions now) {
+        networkConditions = now;
     }
 
-    void judge(Judge now) {
+    void judge(DeliveryPolicy now) {
         judge = now;
     }
 

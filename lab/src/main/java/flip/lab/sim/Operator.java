@@ -52,7 +52,7 @@ final class Operator {
         View view = highest.get();
         List<ServerId> remembering = new ArrayList<>();
         // While the voters change, the cluster may go on with those that stay.
-        Set<ServerId> staying = Sets.intersection(view.voters(), cluster.layout().voters());
+        Set<ServerId> staying = Sets.intersection(view.voters(), cluster.simConfig().voters());
         for (ServerId voter : staying) {
             if (clusterId(voter) == view.clusterId()) {
                 remembering.add(voter);
@@ -60,7 +60,7 @@ final class Operator {
         }
         shuffle(remembering);
         int quorum =
-                view.voters().equals(cluster.layout().voters())
+                view.voters().equals(cluster.simConfig().voters())
                         ? view.quorum()
                         : staying.size() / 2 + 1;
         int most = Math.min(remembering.size(), quorum - 1);
@@ -98,7 +98,7 @@ final class Operator {
                                                 .map(PersistentState::knownView));
         // A server that follows the order has no view. Another order would abandon the first.
         return Sets.union(
-                cluster.layout().voters(),
+                cluster.simConfig().voters(),
                 known.filter(View::isFormed).map(View::voters).orElse(said));
     }
 
@@ -156,7 +156,7 @@ final class Operator {
 
     /** Gives the recovery order on one server, or on two at a time, as may happen in practice. */
     private void say() {
-        String file = LayoutText.write(cluster.layout());
+        String file = SimConfigCodec.write(cluster.simConfig());
         kept.forEach(id -> give(cluster.host(id), file));
         int times = random.nextInt(4) == 0 ? 2 : 1;
         for (int time = 0; time < times; time++) {
@@ -171,8 +171,8 @@ final class Operator {
      * next start.
      */
     private void give(SimHost host, String file) {
-        cluster.desk().reload(host, file);
-        cluster.desk().restartIfWaiting(host);
+        cluster.proposer().reload(host, file);
+        cluster.proposer().restartIfWaiting(host);
     }
 
     private void comeBack(ServerId one, boolean disk) {
@@ -188,7 +188,7 @@ final class Operator {
      * Gives a server without a disk a file with the present voters, as docs/guides/changes.md asks.
      */
     void renewFile(SimHost host) {
-        Layout now = cluster.layout();
+        SimConfig now = cluster.simConfig();
         if (now.has(host.id())
                 && !cluster.reader()
                         .read(host.file())
@@ -196,7 +196,7 @@ final class Operator {
                         .roster()
                         .voters()
                         .equals(now.voters())) {
-            host.file(LayoutText.write(now));
+            host.file(SimConfigCodec.write(now));
         }
     }
 
@@ -205,7 +205,7 @@ final class Operator {
         for (SimHost host : cluster.hosts()) {
             if (clusterId(host.id()) == 0) {
                 renewFile(host);
-                cluster.desk().restartIfWaiting(host);
+                cluster.proposer().restartIfWaiting(host);
             }
         }
     }

@@ -8,8 +8,8 @@ import flip.systems.Event;
 import flip.systems.Node;
 import flip.systems.NodeStatus;
 import flip.systems.World;
-import flip.systems.catalog.Catalog;
-import flip.systems.catalog.CatalogReader;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -19,8 +19,8 @@ final class RealCore implements Core {
 
     RealCore(
             ServerId self,
-            Catalog file,
-            CatalogReader reader,
+            ClusterSpec file,
+            ClusterSpecReader reader,
             Optional<PersistentState> persistentState,
             RandomGenerator random,
             Moment now,

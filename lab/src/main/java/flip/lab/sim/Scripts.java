@@ -1,7 +1,7 @@
 package flip.lab.sim;
 
-import flip.lab.check.Hindrance;
 import flip.lab.check.Holds;
+import flip.lab.check.ReleaseBlocker;
 import flip.lab.check.Violation;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
@@ -58,7 +58,7 @@ final class Scripts {
     /** For each thing whose last {@code down} failed: the time of the first failure in a row. */
     private final TreeMap<DatumName, Long> failingSince = new TreeMap<>();
 
-    private Habits habits;
+    private ScriptBehavior scriptBehavior;
     private int boot;
     private long count;
 
@@ -67,7 +67,7 @@ final class Scripts {
             Simulation simulation,
             Clock clock,
             Holds holds,
-            Habits habits,
+            ScriptBehavior scriptBehavior,
             Consumer<Event> ended,
             Consumer<DatumName> raised) {
         this.server = server;
@@ -75,13 +75,13 @@ final class Scripts {
         this.random = simulation.random("scripts " + server);
         this.clock = clock;
         this.holds = holds;
-        this.habits = habits;
+        this.scriptBehavior = scriptBehavior;
         this.ended = ended;
         this.raised = raised;
     }
 
-    void habits(Habits now) {
-        habits = now;
+    void scriptBehavior(ScriptBehavior now) {
+        scriptBehavior = now;
     }
 
     /** Starts a run. */
@@ -107,18 +107,20 @@ final class Scripts {
         long takes =
                 Math.round(
                         (0.2 + 0.8 * random.nextDouble())
-                                * (alive ? habits.aliveNanos() : habits.downNanos()));
-        End end = random.nextDouble() < habits.failures() ? End.FAILURE : End.SUCCESS;
-        if (random.nextDouble() < habits.slow()) {
+                                * (alive
+                                        ? scriptBehavior.aliveNanos()
+                                        : scriptBehavior.downNanos()));
+        End end = random.nextDouble() < scriptBehavior.failures() ? End.FAILURE : End.SUCCESS;
+        if (random.nextDouble() < scriptBehavior.slow()) {
             takes += Math.round(limit * 0.8 * random.nextDouble());
         }
-        if (takes >= limit || random.nextDouble() < habits.hangs()) {
+        if (takes >= limit || random.nextDouble() < scriptBehavior.hangs()) {
             takes = limit;
             end = End.FAILURE;
         }
         long at = simulation.nowNanos() + takes;
         if (!alive) {
-            isLowered(datum, at, end != End.SUCCESS || takes > habits.latestDownNanos());
+            isLowered(datum, at, end != End.SUCCESS || takes > scriptBehavior.latestDownNanos());
         }
         Work work = new Work(run, simulation.nowNanos(), at, end);
         works.put(run.id(), work);
@@ -130,7 +132,7 @@ final class Scripts {
      * agent.
      */
     private void isLowered(DatumName datum, long untilNanos, boolean badly) {
-        holds.free(server, datum, Hindrance.KILL, Duration.ofNanos(simulation.nowNanos()));
+        holds.free(server, datum, ReleaseBlocker.KILL, Duration.ofNanos(simulation.nowNanos()));
         if (badly) {
             holds.failsAt(server, datum, Duration.ofNanos(untilNanos));
         }
@@ -184,7 +186,7 @@ final class Scripts {
                         work -> {
                             long at =
                                     simulation.nowNanos()
-                                            + random.nextLong(habits.cancelNanos() + 1);
+                                            + random.nextLong(scriptBehavior.cancelNanos() + 1);
                             if (at < work.endsNanos) {
                                 work.end = End.CANCELLED;
                                 work.endsNanos = at;
@@ -205,7 +207,7 @@ final class Scripts {
                             long at =
                                     simulation.nowNanos()
                                             + limit.toNanos()
-                                            + random.nextLong(habits.cancelNanos() + 1);
+                                            + random.nextLong(scriptBehavior.cancelNanos() + 1);
                             if (at < work.endsNanos) {
                                 work.end = End.FAILURE;
                                 work.endsNanos = at;

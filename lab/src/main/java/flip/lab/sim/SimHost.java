@@ -1,9 +1,9 @@
 package flip.lab.sim;
 
 import flip.lab.check.Checks;
-import flip.lab.check.Hindrance;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
+import flip.lab.check.ReleaseBlocker;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 final class SimHost implements Disk.Owner, Driver.Agent {
     private final ServerId id;
     private final Simulation simulation;
-    private final Surroundings surroundings;
+    private final SimEnvironment simEnvironment;
     private final Checks checks;
     private final Clock clock;
     private final ProcessClock time;
@@ -31,10 +31,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private final Holds holds;
     private final RandomGenerator random;
     private final Inbox inbox = new Inbox();
-    private final Witness witness;
-    private final Excuses excuses;
+    private final StepObserver stepObserver;
+    private final InvariantExemptions exemptions;
     private final LeaseWatch leases = new LeaseWatch();
-    private final Pace pace = new Pace();
+    private final LivelockDetector pace = new LivelockDetector();
     private final Processor processor;
     private final Tick tick;
     private final SimWorld simWorld;
@@ -51,20 +51,20 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     SimHost(
             ServerId id,
             Simulation simulation,
-            Surroundings surroundings,
+            SimEnvironment simEnvironment,
             Checks checks,
             Holds holds,
-            Habits habits,
+            ScriptBehavior scriptBehavior,
             String file) {
         this.id = id;
         this.simulation = simulation;
-        this.surroundings = surroundings;
+        this.simEnvironment = simEnvironment;
         this.checks = checks;
         this.holds = holds;
         this.file = file;
         random = simulation.random("host " + id);
-        witness = new Witness(id, checks, holds);
-        excuses = new Excuses(id, simulation, surroundings, checks, holds);
+        stepObserver = new StepObserver(id, checks, holds);
+        exemptions = new InvariantExemptions(id, simulation, simEnvironment, checks, holds);
         clock = new Clock(0, random);
         time = new ProcessClock(simulation, clock);
         processor = new Processor(simulation);
@@ -72,15 +72,21 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         tick = new Tick(simulation, random, () -> processor.run(this::ticked));
         scripts =
                 new Scripts(
-                        id, simulation, clock, holds, habits, this::scriptEnded, this::announce);
-        drivers = new Drivers(id, simulation, surroundings, checks, holds, clock, scripts, this);
+                        id,
+                        simulation,
+                        clock,
+                        holds,
+                        scriptBehavior,
+                        this::scriptEnded,
+                        this::announce);
+        drivers = new Drivers(id, simulation, simEnvironment, checks, holds, clock, scripts, this);
         simWorld =
                 new SimWorld(
                         id,
                         simulation,
-                        surroundings,
+                        simEnvironment,
                         checks,
-                        witness,
+                        stepObserver,
                         disk,
                         scripts,
                         drivers,
@@ -96,10 +102,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         log("starts" + (disk.persistentState().isEmpty() ? " with an empty disk" : ""));
         checks.started(id);
         RandomGenerator chance = simulation.random("node " + id + " " + life);
-        AddressBook book = new AddressBook(surroundings.reader(), file);
+        AddressBook book = new AddressBook(simEnvironment.reader(), file);
         simWorld.begin(book);
         time.begin();
-        core = Optional.of(surroundings.process(this, book, time.now(), chance));
+        core = Optional.of(simEnvironment.process(this, book, time.now(), chance));
         status().ifPresent(it -> book.installed(it.view()));
         drivers.agentStarts();
         checked.values().forEach(this::deliver);
@@ -121,7 +127,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         log("is killed");
         scripts.kill();
         stop();
-        excuses.beginsOfScripts(Hindrance.KILL);
+        exemptions.beginsOfScripts(ReleaseBlocker.KILL);
     }
 
     /** The service manager releases everything that a dead process left. */
@@ -139,11 +145,11 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         paused = false;
         if (clock.isAsleep()) {
             clock.wake(simulation.nowNanos());
-            excuses.ends(Hindrance.MACHINE);
+            exemptions.ends(ReleaseBlocker.MACHINE);
             clock.doWhatWaits();
         }
         inbox.clear();
-        witness.forgets();
+        stepObserver.forgets();
         tick.forget();
         disk.cut();
         drivers.agentEnds();
@@ -160,7 +166,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     void pause(boolean counts) {
         paused = true;
         if (counts) {
-            excuses.beginsOfScripts(Hindrance.AGENT);
+            exemptions.beginsOfScripts(ReleaseBlocker.AGENT);
         }
         drivers.agentPauses(counts);
     }
@@ -169,7 +175,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     void sleep(Sleep kind, boolean counts) {
         pause(counts);
         if (counts) {
-            excuses.begins(Hindrance.MACHINE);
+            exemptions.begins(ReleaseBlocker.MACHINE);
         }
         sleep = kind;
         clock.sleep(simulation.nowNanos(), kind);
@@ -183,8 +189,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         if (clock.isAsleep()) {
             time.slept(clock.wake(simulation.nowNanos()), sleep);
         }
-        excuses.ends(Hindrance.MACHINE);
-        excuses.ends(Hindrance.AGENT);
+        exemptions.ends(ReleaseBlocker.MACHINE);
+        exemptions.ends(ReleaseBlocker.AGENT);
         clock.doWhatWaits();
         drivers.agentResumes(); // What they say waits behind what they said before.
         paused = false;
@@ -267,7 +273,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     /** Compares the clocks before an event is taken in, as a real agent does. */
     void looksAtClocks() {
-        if (!paused && core.isPresent() && time.jumpsBy(surroundings.guard().toNanos() / 2)) {
+        if (!paused && core.isPresent() && time.jumpsBy(simEnvironment.guard().toNanos() / 2)) {
             takeIn(new Event.ClockJumped());
         }
     }
@@ -282,9 +288,9 @@ final class SimHost implements Disk.Owner, Driver.Agent {
             simWorld.heard(received.message());
         }
         long sent = simWorld.sent();
-        witness.steps(() -> mine.step(time.now(), event, simWorld), event);
+        stepObserver.steps(() -> mine.step(time.now(), event, simWorld), event);
         processor.sent(simWorld.sent() - sent);
-        witness.stepped(mine, time.now());
+        stepObserver.stepped(mine, time.now());
         leases.shows(time.whenNanos(mine.leaseUntil()), simulation.nowNanos());
         if (core.isPresent()) {
             drivers.stepped(event, time.onHost(mine.leaseUntil()));
@@ -293,14 +299,14 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 .ifPresent(
                         it -> {
                             stop();
-                            surroundings.ended(this, it);
+                            simEnvironment.ended(this, it);
                         });
         wake();
     }
 
     @Override
     public void begun(Run run) {
-        core.ifPresent(it -> witness.begun(run, it.status(time.now())));
+        core.ifPresent(it -> stepObserver.begun(run, it.status(time.now())));
     }
 
     private void scriptEnded(Event event) {
@@ -309,7 +315,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     }
 
     private void announce(DatumName datum) {
-        surroundings.announce(id, datum);
+        simEnvironment.announce(id, datum);
     }
 
     @Override

@@ -13,7 +13,7 @@ import flip.systems.NodeExit;
 import flip.systems.Run;
 import flip.systems.World;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.Tool;
+import flip.systems.catalog.ResourceAgent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 final class SimWorld implements World {
     private final ServerId id;
     private final Simulation simulation;
-    private final Surroundings surroundings;
+    private final SimEnvironment simEnvironment;
     private final Checks checks;
-    private final Witness witness;
+    private final StepObserver stepObserver;
     private final Disk disk;
     private final Scripts scripts;
     private final Drivers drivers;
@@ -45,18 +45,18 @@ final class SimWorld implements World {
     SimWorld(
             ServerId id,
             Simulation simulation,
-            Surroundings surroundings,
+            SimEnvironment simEnvironment,
             Checks checks,
-            Witness witness,
+            StepObserver stepObserver,
             Disk disk,
             Scripts scripts,
             Drivers drivers,
             Supplier<Moment> quorumLease) {
         this.id = id;
         this.simulation = simulation;
-        this.surroundings = surroundings;
+        this.simEnvironment = simEnvironment;
         this.checks = checks;
-        this.witness = witness;
+        this.stepObserver = stepObserver;
         this.disk = disk;
         this.scripts = scripts;
         this.drivers = drivers;
@@ -116,7 +116,7 @@ final class SimWorld implements World {
         checks.sent(id, to, message);
         sent++;
         if (isAddressed(to)) {
-            surroundings.send(id, to, message);
+            simEnvironment.send(id, to, message);
         } else {
             unaddressed++;
         }
@@ -142,11 +142,11 @@ final class SimWorld implements World {
                         simulation.nowNanos(),
                         id,
                         () -> "runs " + run.verb() + " " + run.system() + "/" + run.datum());
-        if (!(run.tool() instanceof Tool.Driver driver)) {
-            witness.begins(run);
+        if (!(run.resourceAgent() instanceof ResourceAgent.Driver driver)) {
+            stepObserver.begins(run);
             scripts.run(run);
         } else if (drivers.run(run, driver, quorumLease.get())) {
-            witness.begins(run);
+            stepObserver.begins(run);
         }
     }
 
@@ -183,7 +183,7 @@ final class SimWorld implements World {
 
     @Override
     public void defend(String system, String datum) {
-        surroundings.announce(id, new DatumName(system, datum));
+        simEnvironment.announce(id, new DatumName(system, datum));
     }
 
     @Override
@@ -192,7 +192,7 @@ final class SimWorld implements World {
         simulation
                 .trace()
                 .count(simulation.nowNanos(), notice.getClass().getSimpleName().hashCode());
-        witness.onNotice(notice);
+        stepObserver.onNotice(notice);
         if (notice instanceof Notice.IncarnationStarted lives) {
             incarnation = lives.incarnation();
         }

@@ -55,7 +55,7 @@ public final class Storm {
     /** Starts the cluster, and waits until it has formed. */
     public Storm(int servers, long seed) {
         Simulation simulation = new Simulation(seed, new Trace());
-        cluster = new Cluster(simulation, RealCore::new, Rules.ALL, layout(servers));
+        cluster = new Cluster(simulation, RealCore::new, Rules.ALL, simConfig(servers));
         random = simulation.random("storm");
         costNanos = COST.toNanos() / servers;
         cost(costNanos);
@@ -72,7 +72,7 @@ public final class Storm {
         begin(disturbance);
         cluster.run(SPAN);
         cost(costNanos);
-        cluster.network().weather(Weather.HEALTHY);
+        cluster.network().networkConditions(NetworkConditions.HEALTHY);
         cluster.hosts().forEach(SimHost::resume);
         cluster.run(SPAN);
         long before = cluster.network().sent();
@@ -89,9 +89,11 @@ public final class Storm {
                             .filter(host -> random.nextInt(3) == 0)
                             .forEach(host -> host.pause(true));
             case LOSSY -> {
-                Weather fair = Weather.HEALTHY;
+                NetworkConditions fair = NetworkConditions.HEALTHY;
                 cluster.network()
-                        .weather(new Weather(fair.delayNanos(), fair.jitterNanos(), 0.5, 0, 0, 0));
+                        .networkConditions(
+                                new NetworkConditions(
+                                        fair.delayNanos(), fair.jitterNanos(), 0.5, 0, 0, 0));
             }
         }
     }
@@ -117,7 +119,7 @@ public final class Storm {
         return 2.0 * (VOTERS * (servers - 1) + (servers - VOTERS) * (VOTERS + 3));
     }
 
-    private static Layout layout(int servers) {
+    private static SimConfig simConfig(int servers) {
         ImmutableList.Builder<Server> all = ImmutableList.builder();
         ImmutableList.Builder<ServerId> ids = ImmutableList.builder();
         for (int at = 0; at < servers; at++) {
@@ -131,7 +133,7 @@ public final class Storm {
                         SystemSpec.Kind.SHARD,
                         ImmutableList.of(Swarm.group("x"), Swarm.group("y")),
                         ids.build(),
-                        LayoutText.scripts(),
+                        SimConfigCodec.scripts(),
                         SystemSpec.NoQuorumPolicy.FREEZE,
                         SystemSpec.Conflict.REPORT,
                         Duration.ofSeconds(5),
@@ -141,6 +143,6 @@ public final class Storm {
                         Duration.ofSeconds(10),
                         8,
                         Supervision.NONE);
-        return Layout.of(1, TIMING, all.build(), ImmutableList.of(system));
+        return SimConfig.of(1, TIMING, all.build(), ImmutableList.of(system));
     }
 }

@@ -119,8 +119,8 @@ public record Swarm(
     }
 
     /** Draws the plan of one run. */
-    Course plan(RandomGenerator random) {
-        Layout layout = layout(random);
+    Scenario plan(RandomGenerator random) {
+        SimConfig simConfig = simConfig(random);
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
         double share = 0.15 + 0.55 * random.nextDouble();
         for (Fault fault : Fault.values()) {
@@ -133,9 +133,10 @@ public record Swarm(
         boolean early = random.nextInt(3) == 0;
         int rounds = 1 + random.nextInt(2);
         LATER.forEach(fault -> draw(fault, share, random, faults));
-        Layout checked = faults.contains(Fault.UNFIT) ? Layouts.withHealth(layout, random) : layout;
+        SimConfig checked =
+                faults.contains(Fault.UNFIT) ? SimConfigs.withHealth(simConfig, random) : simConfig;
         draw(Fault.ORDERS, share, random, faults);
-        return new Course(checked, Sets.immutableEnumSet(faults), pace, spans, early, rounds);
+        return new Scenario(checked, Sets.immutableEnumSet(faults), pace, spans, early, rounds);
     }
 
     private void draw(Fault fault, double share, RandomGenerator random, EnumSet<Fault> faults) {
@@ -145,7 +146,7 @@ public record Swarm(
         }
     }
 
-    private Layout layout(RandomGenerator random) {
+    private SimConfig simConfig(RandomGenerator random) {
         int voters = sizes.get(random.nextInt(sizes.size()));
         int onlookers = Math.max(0, random.nextInt(2 * mostOnlookers + 1) - mostOnlookers);
         Timing timing = timings.get(random.nextInt(timings.size()));
@@ -161,7 +162,8 @@ public record Swarm(
             addSystems(random, timing, servers, systems);
         }
         drive(random, systems);
-        return Layout.of(1, timing, ImmutableList.copyOf(servers), ImmutableList.copyOf(systems));
+        return SimConfig.of(
+                1, timing, ImmutableList.copyOf(servers), ImmutableList.copyOf(systems));
     }
 
     private static void addSystems(
@@ -182,7 +184,7 @@ public record Swarm(
         systems.replaceAll(
                 it ->
                         random.nextDouble() < share
-                                ? Layouts.withTool(it, LayoutText.anyDriver(random))
+                                ? SimConfigs.withTool(it, SimConfigCodec.anyDriver(random))
                                 : it);
     }
 
@@ -200,7 +202,7 @@ public record Swarm(
                 pattern.kind,
                 groups(pattern, 1 + random.nextInt(4)),
                 ImmutableList.copyOf(carriers),
-                LayoutText.scripts(),
+                SimConfigCodec.scripts(),
                 pattern.policy,
                 pattern.conflict,
                 Duration.ofMillis(2 * span),
@@ -216,7 +218,7 @@ public record Swarm(
         if (pattern.kind == SystemSpec.Kind.SINGLETON) {
             ImmutableList.Builder<Datum> together = ImmutableList.builder();
             for (int at = 0; at < count; at++) {
-                together.add(LayoutText.datum(pattern.name + at));
+                together.add(SimConfigCodec.datum(pattern.name + at));
             }
             return ImmutableList.of(
                     new DataGroup(pattern.name, together.build(), ImmutableList.of()));
@@ -230,7 +232,8 @@ public record Swarm(
 
     /** Group of a single datum. */
     static DataGroup group(String name) {
-        return new DataGroup(name, ImmutableList.of(LayoutText.datum(name)), ImmutableList.of());
+        return new DataGroup(
+                name, ImmutableList.of(SimConfigCodec.datum(name)), ImmutableList.of());
     }
 
     /** Kinds of systems that a cluster may have. */

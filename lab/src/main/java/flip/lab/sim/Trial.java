@@ -19,7 +19,7 @@ final class Trial {
     private final Simulation simulation;
     private final Cluster cluster;
     private final Chaos chaos;
-    private final Course plan;
+    private final Scenario plan;
     private final RandomGenerator random;
 
     /** Stream of its own, because it was added later. So older seeds still give the same runs. */
@@ -27,12 +27,12 @@ final class Trial {
 
     private double boundUsed;
 
-    Trial(long seed, Swarm swarm, Rules rules, CoreMaker maker, Trace trace) {
+    Trial(long seed, Swarm swarm, Rules rules, CoreFactory maker, Trace trace) {
         simulation = new Simulation(seed, trace);
         random = simulation.random("trial");
         links = simulation.random("links");
         plan = swarm.plan(simulation.random("plan"));
-        cluster = new Cluster(simulation, maker, rules, plan.layout());
+        cluster = new Cluster(simulation, maker, rules, plan.simConfig());
         cluster.segment().drawWhetherShared();
         chaos = new Chaos(cluster, plan);
     }
@@ -66,7 +66,7 @@ final class Trial {
 
     private void tellPlan() {
         simulation.trace().log(0, "!", () -> "faults: " + plan.faults());
-        LayoutText.write(plan.layout())
+        SimConfigCodec.write(plan.simConfig())
                 .lines()
                 .forEach(line -> simulation.trace().log(0, "!", () -> line));
     }
@@ -78,14 +78,14 @@ final class Trial {
         }
         if (!plan.early()) {
             cluster.run(Duration.ofNanos(span));
-            converge(Left.nobody(cluster));
+            converge(UnreachableServers.nobody(cluster));
         }
         for (int round = 0; round < plan.rounds(); round++) {
             chaos.begin();
             cluster.run(cluster.longestBinding().multipliedBy(plan.chaosSpans()));
             chaos.end();
             recover();
-            Left left = Left.some(cluster, chaos, random, links);
+            UnreachableServers left = UnreachableServers.some(cluster, chaos, random, links);
             simulation.trace().log(simulation.nowNanos(), "!", left::toString);
             left.apply(true);
             converge(left);
@@ -93,12 +93,12 @@ final class Trial {
                 stayQuiet(left);
             }
             left.apply(false);
-            converge(Left.nobody(cluster));
+            converge(UnreachableServers.nobody(cluster));
             // A lone voter is a quorum in every partition.
-            if (random.nextBoolean() && cluster.layout().quorum() > 1) {
+            if (random.nextBoolean() && cluster.simConfig().quorum() > 1) {
                 partAll();
             } else {
-                stayQuiet(Left.nobody(cluster));
+                stayQuiet(UnreachableServers.nobody(cluster));
             }
         }
     }
@@ -124,7 +124,7 @@ final class Trial {
         }
         if (happened(Fault.LOST_QUORUM) || happened(Fault.ORDERS)) {
             // Each new voter makes the present servers a smaller share of all.
-            converge(Left.nobody(cluster));
+            converge(UnreachableServers.nobody(cluster));
         }
     }
 
@@ -158,8 +158,8 @@ final class Trial {
                         .map(host -> host.scripts().longestFailing())
                         .max(Comparator.naturalOrder())
                         .orElse(Duration.ZERO);
-        return Bound.of(cluster.layout(), cluster.longestBinding(), letIn, left)
-                .plus(Bound.untilTriedAgain(failing))
+        return ConvergenceDeadline.of(cluster.simConfig(), cluster.longestBinding(), letIn, left)
+                .plus(ConvergenceDeadline.untilTriedAgain(failing))
                 .plus(longestProposal());
     }
 
@@ -167,7 +167,7 @@ final class Trial {
         return chaos.counts().getOrDefault(fault, 0L) > 0;
     }
 
-    private void converge(Left left) {
+    private void converge(UnreachableServers left) {
         Duration bound = bound(left.size());
         Duration look = cluster.longestBinding().dividedBy(4);
         Duration waited = Duration.ZERO;
@@ -189,7 +189,7 @@ final class Trial {
         simulation.trace().log(simulation.nowNanos(), "!", () -> words);
     }
 
-    private void stayQuiet(Left left) {
+    private void stayQuiet(UnreachableServers left) {
         simulation.trace().log(simulation.nowNanos(), "!", () -> "quiet");
         cluster.checks().stability().expectStable(left.connected());
         cluster.run(cluster.longestBinding().multipliedBy(QUIET_SPANS));
@@ -203,7 +203,7 @@ final class Trial {
         cluster.run(cluster.longestBinding().multipliedBy(QUIET_SPANS / 3));
         cluster.checks().partition().partitioned(false);
         cluster.part(cluster.servers(), cluster.servers(), false);
-        converge(Left.nobody(cluster));
+        converge(UnreachableServers.nobody(cluster));
     }
 
     private Report report(Optional<Violation> violation) {
@@ -213,7 +213,7 @@ final class Trial {
                 simulation.trace().hash(),
                 cluster.elapsed(),
                 cluster.hosts().size(),
-                (int) plan.layout().servers().stream().filter(it -> !it.voter()).count(),
+                (int) plan.simConfig().servers().stream().filter(it -> !it.voter()).count(),
                 cluster.hosts().stream().mapToLong(SimHost::steps).sum(),
                 cluster.network().sent(),
                 cluster.checks().chosenViews().count(),

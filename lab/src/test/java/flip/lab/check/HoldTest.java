@@ -78,8 +78,8 @@ class HoldTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Hindrance.class)
-    void aServerThatCannotBeginAReleaseIsExcusedAfterItsLease(Hindrance why) {
+    @EnumSource(ReleaseBlocker.class)
+    void aServerThatCannotBeginAReleaseIsExcusedAfterItsLease(ReleaseBlocker why) {
         hold.hinder(why);
 
         assertThat(isExcusedAt(999)).isFalse();
@@ -88,8 +88,8 @@ class HoldTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Hindrance.class)
-    void aServerThatCanReleaseAgainHasTheGuardForIt(Hindrance why) {
+    @EnumSource(ReleaseBlocker.class)
+    void aServerThatCanReleaseAgainHasTheGuardForIt(ReleaseBlocker why) {
         hold.hinder(why);
         hold.free(why, Duration.ofMillis(1500));
         hold.free(why, Duration.ofMillis(1600)); // Nothing hindered it by then.
@@ -99,8 +99,8 @@ class HoldTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Hindrance.class)
-    void aServerThatCouldReleaseBeforeItsLeaseEndedIsNotExcused(Hindrance why) {
+    @EnumSource(ReleaseBlocker.class)
+    void aServerThatCouldReleaseBeforeItsLeaseEndedIsNotExcused(ReleaseBlocker why) {
         hold.hinder(why);
         hold.free(why, Duration.ofMillis(999));
 
@@ -109,9 +109,9 @@ class HoldTest {
 
     @Test
     void theEndOfOneHindranceEndsNoOther() {
-        hold.hinder(Hindrance.AGENT);
-        hold.hinder(Hindrance.MACHINE);
-        hold.free(Hindrance.MACHINE, Duration.ofMillis(500));
+        hold.hinder(ReleaseBlocker.AGENT);
+        hold.hinder(ReleaseBlocker.MACHINE);
+        hold.free(ReleaseBlocker.MACHINE, Duration.ofMillis(500));
 
         assertThat(isExcusedAt(1001)).isTrue();
     }

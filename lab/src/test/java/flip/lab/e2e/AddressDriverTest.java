@@ -1,6 +1,6 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ON_ETH0;
+import static flip.lab.e2e.DriverFixture.ON_ETH0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,39 +27,39 @@ class AddressDriverTest {
     private static final Duration SHORT = Duration.ofMillis(1500);
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    @AutoClose private final DriverScene scene = new DriverScene();
-    private final Path folder = scene.folder();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    private final Path folder = fixture.folder();
 
     @Test
     void aliveTwiceIsOnceAndDownTwiceIsNone() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         for (String datum : List.of("192.168.0.1", "192.168.0.2/24", "fd00:90::1")) {
             assertThat(driver.ask("alive ip %s %s".formatted(datum, ON_ETH0))).isEqualTo("ok");
             assertThat(driver.ask("alive ip %s %s".formatted(datum, ON_ETH0))).isEqualTo("ok");
         }
-        assertThat(scene.addresses())
+        assertThat(fixture.addresses())
                 .containsExactlyInAnyOrder("192.168.0.1/32", "192.168.0.2/24", "fd00:90::1/128");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
 
         for (String datum : List.of("192.168.0.1", "192.168.0.2/24", "fd00:90::1")) {
             assertThat(driver.ask("down ip %s %s".formatted(datum, ON_ETH0))).isEqualTo("ok");
             assertThat(driver.ask("down ip %s %s".formatted(datum, ON_ETH0))).isEqualTo("ok");
         }
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
     }
 
     @Test
     void everyOtherPrefixOfAnAddressGoesAlsoOfOneThatIsNotHeld() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         for (String each : List.of("192.168.0.1/24", "192.168.0.1/16", "192.168.0.2/30")) {
-            scene.host().namespace().ip("addr", "add", each, "dev", "eth0");
+            fixture.host().namespace().ip("addr", "add", each, "dev", "eth0");
         }
 
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("down ip 192.168.0.2 " + ON_ETH0)).isEqualTo("ok");
 
-        assertThat(scene.addresses()).containsExactly("192.168.0.1/32");
+        assertThat(fixture.addresses()).containsExactly("192.168.0.1/32");
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class AddressDriverTest {
                 "will 10.0.0.9 2200 abc | the datagram for 10.0.0.9 is not 1 to 2048 bytes in hex"
             })
     void anImpossibleRequestIsRefusedInOneSentence(String request, String reason) {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         assertThat(driver.ask(request)).isEqualTo("failed " + reason);
 
@@ -102,31 +102,31 @@ class AddressDriverTest {
 
     @Test
     void anAddressIsHeldForOneDatumOnly() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive other 192.168.0.1 " + ON_ETH0))
                 .isEqualTo("failed 192.168.0.1 on eth0 is held as ip 192.168.0.1");
         assertThat(driver.ask("down other 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
-        assertThat(scene.addresses()).containsExactly("192.168.0.1/32");
+        assertThat(fixture.addresses()).containsExactly("192.168.0.1/32");
     }
 
     @Test
     void anAddressMovesToItsNewInterface() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive ip 192.168.0.1 {\"interface\":\"lo0\"}")).isEqualTo("ok");
 
-        assertThat(scene.addresses()).isEmpty();
-        assertThat(scene.host().namespace().ip("-o", "addr", "show", "dev", "lo"))
+        assertThat(fixture.addresses()).isEmpty();
+        assertThat(fixture.host().namespace().ip("-o", "addr", "show", "dev", "lo"))
                 .contains("192.168.0.1/32");
     }
 
     @Test
     void aLeaseThatIsNotRenewedEndsByItself() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("my%20ip", SHORT);
         assertThat(driver.ask("alive my%20ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive other 192.168.0.2 " + ON_ETH0)).isEqualTo("ok");
@@ -136,7 +136,7 @@ class AddressDriverTest {
         assertThat(driver.next()).isEqualTo("released my%20ip");
 
         assertThat(System.nanoTime() - renewed).isGreaterThan(2 * SHORT.toNanos() - 1_000_000);
-        assertThat(scene.addresses()).containsExactly("192.168.0.2/32");
+        assertThat(fixture.addresses()).containsExactly("192.168.0.2/32");
         assertThat(driver.ask("alive my%20ip 192.168.0.1 " + ON_ETH0))
                 .isEqualTo("unleased the lease of my ip has ended");
         unused = driver.renew("my%20ip", LONG);
@@ -145,7 +145,7 @@ class AddressDriverTest {
 
     @Test
     void aRenewalThatComesTooLateIsRefused() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         driver.say("renew ip 1");
         assertThat(driver.next()).startsWith("refused renew ip too late by ");
@@ -158,14 +158,14 @@ class AddressDriverTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "99999999999999"})
     void anAddressWithoutALeaseIsNotAcquiredAfterARefusedRenewal(String until) {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         driver.say("renew ip " + until);
         assertThat(driver.next()).startsWith("refused renew ip ");
 
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0))
                 .isEqualTo("unleased the lease of ip has ended");
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
         assertThat(driver.ask("alive other 192.168.0.2 " + ON_ETH0)).isEqualTo("ok");
         long unused = driver.renew("ip", LONG);
         driver.say("renew ip " + until); // The lease that there is stays.
@@ -175,49 +175,50 @@ class AddressDriverTest {
 
     @Test
     void aDriverThatStoodStillReleasesWhenItWakes() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long end = driver.renew("ip", SHORT);
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
         driver.signal(Daemon.STOP);
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> System.nanoTime() > end);
-        assertThat(scene.addresses()).containsExactly("192.168.0.1/32");
+        await().atMost(DriverSession.TIMEOUT).until(() -> System.nanoTime() > end);
+        assertThat(fixture.addresses()).containsExactly("192.168.0.1/32");
         driver.signal(Daemon.CONTINUE);
 
         assertThat(driver.next()).isEqualTo("released ip");
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
     }
 
     @Test
     void manyAddressesComeTogetherAndGoWithTheAgent() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         List<String> addresses =
                 IntStream.rangeClosed(1, 200).mapToObj(each -> "192.168.1." + each).toList();
-        scene.host().namespace().ip("addr", "add", "192.168.1.7/24", "dev", "eth0");
+        fixture.host().namespace().ip("addr", "add", "192.168.1.7/24", "dev", "eth0");
 
         driver.say(
                 addresses.stream()
                         .map(each -> "7 alive ip %s %s".formatted(each, ON_ETH0))
                         .toArray(String[]::new));
         addresses.forEach(each -> assertThat(driver.next()).isEqualTo("7 ok"));
-        assertThat(scene.addresses()).hasSize(200);
-        scene.awaitHeld(addresses.get(199), true);
+        assertThat(fixture.addresses()).hasSize(200);
+        fixture.awaitHeld(addresses.get(199), true);
 
         long killed = System.nanoTime();
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
 
-        assertThat(scene.addresses()).isEmpty();
-        addresses.forEach(each -> scene.awaitHeld(each, false)); // Whoever looks on may be behind.
-        assertThat(scene.lab().timeline().since(killed))
+        assertThat(fixture.addresses()).isEmpty();
+        addresses.forEach(
+                each -> fixture.awaitHeld(each, false)); // Whoever looks on may be behind.
+        assertThat(fixture.lab().timeline().since(killed))
                 .filteredOn(change -> !change.present())
                 .hasSize(200);
-        assertThat(scene.rules()).isEmpty();
+        assertThat(fixture.rules()).isEmpty();
     }
 
     @Test
     void anAgentThatNoLongerListensKeepsNobodyFromReleasing() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
         for (int signal : new int[] {Daemon.TERM, 1, 2}) {
@@ -227,27 +228,27 @@ class AddressDriverTest {
         driver.hangUp();
 
         assertThat(driver.exitCode()).isZero();
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
     }
 
     @Test
     void anAddressThatSomebodyRemovesIsToldOfOnce() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
-        scene.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
+        fixture.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
 
         assertThat(driver.next()).isEqualTo("lost ip 192.168.0.1");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
     }
 
     /** The first look is that of the alive, so the second one fails. */
     @Test
     void aLookThatFailsIsRepeatedSoon() {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my ($present, $looks) = (\\&Flip::Addresses::present, 0);",
                                 "*Flip::Addresses::present = sub {",
                                 "    die \"no list\\n\" if ++$looks == 2;",
@@ -256,7 +257,7 @@ class AddressDriverTest {
         assertThat(driver.next()).startsWith("hello 1 ");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
-        scene.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
+        fixture.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
 
         assertThat(driver.next()).isEqualTo("lost ip 192.168.0.1");
     }
@@ -264,9 +265,9 @@ class AddressDriverTest {
     /** A look waits for whoever changes an interface, and the agent for us. */
     @Test
     void heldAddressesAreCheckedOnlyWhenTheKernelReportsAChange() {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my $present = \\&Flip::Addresses::present;",
                                 "*Flip::Addresses::present = sub {",
                                 "    open my $looks, '>>', '%s/looks';".formatted(folder),
@@ -279,22 +280,22 @@ class AddressDriverTest {
         assertThat(driver.nextWithin(Duration.ofSeconds(3))).isEmpty();
         assertThat(folder.resolve("looks")).hasContent("look"); // Of the alive.
 
-        scene.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
+        fixture.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
         assertThat(driver.next()).isEqualTo("lost ip 192.168.0.1");
         assertThat(folder.resolve("looks")).hasContent("look\nlook");
     }
 
     @Test
     void theNextDriverWaitsForTheFormerOneAndItsChildren() throws IOException {
-        SpokenDriver former = scene.start(scene.withNftThatMayHang());
+        DriverSession former = fixture.start(fixture.withNftThatMayHang());
         assertThat(former.next()).startsWith("hello 1 ");
         long unused = former.renew("ip", LONG);
         Files.createFile(folder.resolve("hang"));
-        former.say("1 alive ip 192.168.0.1 " + DriverScene.GUARDED);
+        former.say("1 alive ip 192.168.0.1 " + DriverFixture.GUARDED);
         List<ProcessHandle> children = awaitChildren(former.pid());
         former.signal(Daemon.STOP); // Else it ends them.
 
-        SpokenDriver next = scene.start(Map.of());
+        DriverSession next = fixture.start(Map.of());
         assertThat(next.next()).isEqualTo("waiting " + former.pid());
         former.signal(Netns.KILL);
         assertThat(former.exitCode()).isNotZero();
@@ -309,12 +310,12 @@ class AddressDriverTest {
 
     @Test
     void aFormerHolderOfTheLockIsNotNamed() throws IOException {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         Path lock = folder.resolve("driver.lock");
         assertThat(lock).hasContent(Integer.toString(driver.pid()));
         Files.writeString(lock, "1\n");
 
-        assertThat(scene.start(Map.of()).next()).isEqualTo("waiting 0");
+        assertThat(fixture.start(Map.of()).next()).isEqualTo("waiting 0");
     }
 
     @Test
@@ -332,9 +333,9 @@ class AddressDriverTest {
         Files.setPosixFilePermissions(perl, PosixFilePermissions.fromString("rwxr-xr-x"));
         Map<String, String> environment = Map.of("PATH", folder + ":" + System.getenv("PATH"));
 
-        SpokenDriver first = scene.start(environment);
+        DriverSession first = fixture.start(environment);
         assertThat(first.next()).startsWith("hello 1 ");
-        SpokenDriver second = scene.start(environment);
+        DriverSession second = fixture.start(environment);
         assertThat(second.next()).isEqualTo("waiting 0");
         first.hangUp();
         assertThat(second.nextNews()).startsWith("hello 1 ");
@@ -345,8 +346,8 @@ class AddressDriverTest {
     /** An agent ends a driver that says so only once, because that one may hang. */
     @Test
     void aDriverThatWaitsSaysSoAgainAndAgain() {
-        SpokenDriver first = scene.driver();
-        SpokenDriver second = scene.start(Map.of());
+        DriverSession first = fixture.driver();
+        DriverSession second = fixture.start(Map.of());
 
         for (int times = 0; times < 3; times++) {
             assertThat(second.nextWithin(HELLO_TIMEOUT)).hasValue("waiting " + first.pid());
@@ -355,8 +356,8 @@ class AddressDriverTest {
 
     @Test
     void aDriverThatWaitsEndsWithItsAgent() {
-        SpokenDriver first = scene.driver();
-        SpokenDriver second = scene.start(Map.of());
+        DriverSession first = fixture.driver();
+        DriverSession second = fixture.start(Map.of());
         assertThat(second.next()).isEqualTo("waiting " + first.pid());
 
         second.hangUp();
@@ -367,7 +368,7 @@ class AddressDriverTest {
 
     private static List<ProcessHandle> awaitChildren(int pid) {
         ProcessHandle parent = ProcessHandle.of(pid).orElseThrow();
-        await().atMost(SpokenDriver.TIMEOUT)
+        await().atMost(DriverSession.TIMEOUT)
                 .until(() -> parent.children().anyMatch(AddressDriverTest::sleeps));
         return parent.descendants().toList();
     }

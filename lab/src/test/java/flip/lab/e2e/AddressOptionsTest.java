@@ -17,69 +17,71 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What comes with an address, and who is told of it. */
 @NeedsNamespaces
 class AddressOptionsTest {
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void optionsAndRulesComeAndGoWithTheAddress(boolean driver) {
         ClusterFile file =
-                scene.documented(Timings.TOLERANT)
+                fixture.documented(Timings.TOLERANT)
                         .with(
                                 "ip",
                                 "{'config': {'interface': 'eth0', 'prefix': 24, 'label': 'dummy:web', 'scope': 'link', 'noprefixroute': true, 'source': true, 'rules': 'table 7, to 198.51.100.0/24 table 300 priority 50'}}");
         if (driver) {
             file.driver("ip_driver");
         }
-        Netns host = scene.host("flip1").namespace();
+        Netns host = fixture.host("flip1").namespace();
 
-        scene.agents().startAll();
-        scene.awaitStatus("flip1", status -> status.here("ip", Scene.FIRST).equals("alive"));
+        fixture.agents().startAll();
+        fixture.awaitStatus(
+                "flip1", status -> status.here("ip", ClusterExtension.FIRST).equals("alive"));
 
         assertThat(host.ip("address")).contains("192.168.0.1/24 scope link noprefixroute eth0:web");
         assertThat(host.ip("rule")).contains("1000:\tfrom 192.168.0.1 lookup 7");
         host.ip("rule", "delete", "priority", "50");
-        await().atMost(Scene.TIMEOUT)
+        await().atMost(ClusterExtension.TIMEOUT)
                 .until(
                         () ->
                                 host.ip("rule")
                                         .contains("50:\tfrom all to 198.51.100.0/24 lookup 300"));
-        scene.awaitStatus("flip1", status -> status.problems().isEmpty());
-        scene.agents().agent("flip1").signal(Daemon.TERM);
-        scene.awaitTable(Scene.FLIP_HAS_BOTH);
+        fixture.awaitStatus("flip1", status -> status.problems().isEmpty());
+        fixture.agents().agent("flip1").signal(Daemon.TERM);
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         assertThat(host.ip("rule")).doesNotContain("lookup 7", "lookup 300");
     }
 
     @Test
     void anIdleClientOfACrashedServerIsReset() throws IOException {
-        scene.documented(Timings.TOLERANT)
+        fixture.documented(Timings.TOLERANT)
                 .driver("ip_driver")
                 .with("ip", "{'config': {'interface': 'eth0', 'connections': 'tickle'}}")
                 .json()
                 .addProperty("log_level", "debug");
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
         try (ServerSocket service =
-                        scene.host("flip1").namespace().call(() -> new ServerSocket(0));
+                        fixture.host("flip1").namespace().call(() -> new ServerSocket(0));
                 Socket client =
-                        scene.lab()
+                        fixture.lab()
                                 .hosts()
                                 .client()
                                 .namespace()
                                 .call(
                                         () ->
                                                 new Socket(
-                                                        InetAddresses.forString(Scene.FIRST),
+                                                        InetAddresses.forString(
+                                                                ClusterExtension.FIRST),
                                                         service.getLocalPort()))) {
-            client.setSoTimeout(Math.toIntExact(Scene.TIMEOUT.toMillis()));
+            client.setSoTimeout(Math.toIntExact(ClusterExtension.TIMEOUT.toMillis()));
             assertThat(
-                            scene.agents()
+                            fixture.agents()
                                     .agent("flip")
                                     .awaitLine(
                                             Pattern.compile("10.90.0.254," + client.getLocalPort()),
-                                            Scene.TIMEOUT))
+                                            ClusterExtension.TIMEOUT))
                     .isTrue();
 
-            scene.crash("flip1");
+            fixture.crash("flip1");
 
             assertThatThrownBy(client.getInputStream()::read).hasMessage("Connection reset");
         }

@@ -178,7 +178,7 @@ class AddressScriptsTest {
 
     @Test
     void theEnvironmentComesBeforeTheJson() throws IOException {
-        Ran ran =
+        CommandResult ran =
                 hosts.in(
                         Map.of("FLIP_CONFIG_interface", "v0", "FLIP_CONFIG_prefix", "28"),
                         List.of(
@@ -266,7 +266,8 @@ class AddressScriptsTest {
                         Map.of("PATH", tools.folder().toString()),
                         List.of(TwoHosts.script("ip_down.sh").toString(), "10.0.0.8", ON_V0)));
 
-        Ran kept = hosts.in(Map.of(), List.of("cat", switches + "/v0/promote_secondaries"));
+        CommandResult kept =
+                hosts.in(Map.of(), List.of("cat", switches + "/v0/promote_secondaries"));
         assertThat(kept.output()).isEqualTo("1\n");
     }
 
@@ -274,7 +275,7 @@ class AddressScriptsTest {
     void aMissingInterfaceIsAnErrorOnUpAndNoneOnDown() throws IOException {
         String config = "{\"interface\":\"eth7\"}";
 
-        Ran up =
+        CommandResult up =
                 hosts.in(
                         Map.of("FLIP_SYSTEM", "ip", "FLIP_SERVER", "flip1"),
                         List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", config));
@@ -301,7 +302,7 @@ class AddressScriptsTest {
         String config = "{\"interface\":\"dccp\",\"routes\":\"10.7.0.0/16\"}";
 
         hosts.in(
-                Map.of("PATH", folder + ":" + Ran.usualPath()),
+                Map.of("PATH", folder + ":" + CommandResult.usualPath()),
                 List.of(TwoHosts.script(script).toString(), "10.0.0.9", config));
 
         assertThat(tools.calls()).isNotEmpty().noneMatch(call -> call.contains("dccp"));
@@ -322,7 +323,7 @@ class AddressScriptsTest {
         assertThat(hosts.addresses("v0")).containsExactly("10.0.0.8/32");
     }
 
-    private Ran unprivileged(String script, String datum) throws IOException {
+    private CommandResult unprivileged(String script, String datum) throws IOException {
         return hosts.in(
                 Map.of(),
                 List.of(
@@ -343,21 +344,21 @@ class AddressScriptsTest {
         Tools tools = new Tools(folder).fake("nft", "exec sleep 15").fake("ss", "exec sleep 15");
         assertSilentSuccess(hosts.up("10.0.0.9", ON_V0));
 
-        Ran ran =
+        CommandResult ran =
                 hosts.in(
-                        Map.of("PATH", tools.folder() + ":" + Ran.usualPath()),
+                        Map.of("PATH", tools.folder() + ":" + CommandResult.usualPath()),
                         List.of(TwoHosts.script("ip_down.sh").toString(), "10.0.0.9", ON_V0));
 
         assertSilentSuccess(ran);
         assertThat(hosts.addresses("v0")).isEmpty();
     }
 
-    private static void assertSilentSuccess(Ran ran) {
+    private static void assertSilentSuccess(CommandResult ran) {
         assertThat(ran.output()).isEmpty();
         assertThat(ran.exitCode()).isZero();
     }
 
-    private static void assertRefused(Ran ran, String line) {
+    private static void assertRefused(CommandResult ran, String line) {
         assertThat(ran.output()).isEqualTo(line + "\n");
         assertThat(ran.exitCode()).isEqualTo(1);
     }

@@ -52,7 +52,7 @@ class AnnounceTest {
 
     @Test
     void aRouterThatBelievesOnlyRepliesIsTold() throws IOException {
-        Ran.out(
+        CommandResult.out(
                 "ip",
                 "netns",
                 "exec",
@@ -86,7 +86,7 @@ class AnnounceTest {
 
     private static void forward(String host, boolean on) throws IOException {
         String forwarding = "/proc/sys/net/ipv6/conf/v0/forwarding";
-        Ran.out(
+        CommandResult.out(
                 "ip",
                 "netns",
                 "exec",
@@ -101,7 +101,7 @@ class AnnounceTest {
         tools.real("perl", "ip").fake("logger", "echo \"$@\" >>\"${0%/*}/calls\"");
         hosts.onHost("tuntap", "add", "dev", "tun0", "mode", "tun");
 
-        Ran ran =
+        CommandResult ran =
                 hosts.in(
                         Map.of("PATH", tools.folder().toString()),
                         List.of(
@@ -120,7 +120,7 @@ class AnnounceTest {
     @Test
     void nothingWaitsForTheAnnouncementOrItsOutput() throws IOException {
         for (String address : EACH) {
-            Ran ran = hosts.up(address, ON_V0);
+            CommandResult ran = hosts.up(address, ON_V0);
 
             // The burst takes three seconds, and Ran waits for the end of the output.
             assertThat(ran.took()).isLessThan(Duration.ofSeconds(2));
@@ -251,7 +251,7 @@ class AnnounceTest {
     void aHostWithNothingSaysSoOnceAndTakesTheAddress() throws IOException {
         tools.real("ip", "mkdir", "mount", "sh");
         String script = TwoHosts.script("ip_up.sh").toString();
-        Ran ran =
+        CommandResult ran =
                 hosts.in(
                         Map.of("PATH", tools.folder().toString()),
                         List.of(
@@ -271,7 +271,7 @@ class AnnounceTest {
                 .containsExactlyInAnyOrder("10.0.0.9/32", "2001:db8::9/128");
     }
 
-    private Ran withTools(String datum) throws IOException {
+    private CommandResult withTools(String datum) throws IOException {
         return hosts.in(
                 Map.of("PATH", tools.folder().toString()),
                 List.of(TwoHosts.script("ip_up.sh").toString(), datum, ON_V0));

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 
 import java.time.Duration;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,20 +20,20 @@ class BlockedTransferTest {
     /** Longer than a view that has it may wait for its server. */
     private static final Duration A_LONG_TIME = Duration.ofSeconds(15);
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     /** The server was voted down, let in again at once, and given its data, in a circle. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void theServerIsGivenNothingUntilItHasTheConfiguration(String tools) {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
 
-        Netns cutOff = scene.host("flip1").namespace();
+        Netns cutOff = fixture.host("flip1").namespace();
         cutOff.run("nft", FILTER);
         ClusterFile next = file.copy();
         next.json().addProperty("version", 1);
@@ -42,16 +42,16 @@ class BlockedTransferTest {
                 .getAsJsonObject("cluster")
                 .getAsJsonObject("config")
                 .addProperty("note", "long ".repeat(2000));
-        scene.crash("flip2");
-        scene.host("flip2").boot();
-        scene.agents().start("flip2", "flip2", next);
+        fixture.crash("flip2");
+        fixture.host("flip2").boot();
+        fixture.agents().start("flip2", "flip2", next);
 
-        scene.awaitStatus("flip", status -> status.stateOf("flip1").equals("down"));
-        scene.awaitAnswer(FIRST, "flip");
-        scene.awaitAnswer(SECOND, "flip");
-        scene.assertNothingMovesFor(A_LONG_TIME);
+        fixture.awaitStatus("flip", status -> status.stateOf("flip1").equals("down"));
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.awaitAnswer(SECOND, "flip");
+        fixture.assertNothingMovesFor(A_LONG_TIME);
 
         cutOff.run("nft", "delete table inet cut");
-        scene.awaitTable(Scene.ALL_UP);
+        fixture.awaitTable(ClusterExtension.ALL_UP);
     }
 }

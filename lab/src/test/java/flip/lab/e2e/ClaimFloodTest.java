@@ -32,9 +32,9 @@ class ClaimFloodTest {
         try (Laboratory lab =
                         Laboratory.open(
                                 List.of("one", "other"),
-                                List.of(Scene.FIRST),
+                                List.of(ClusterExtension.FIRST),
                                 Duration.ofSeconds(1));
-                SpokenDriver watch = SpokenDriver.watch(lab.host("one"), Map.of())) {
+                DriverSession watch = DriverSession.watch(lab.host("one"), Map.of())) {
             for (int each = 0; each < ADDRESSES; each++) {
                 watch.say(
                         "watch ip 10.8.%d.%d {\"interface\": \"eth0\"}"

@@ -1,9 +1,9 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,28 +45,28 @@ class ConflictTest {
     /** More than one shows that a server that yielded is as good as before. */
     private static final int TIMES = Integer.getInteger("flip.conflict.times", 2);
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     /** The documented cluster with that tool. */
     private void documented(String tool) {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
         if (!tool.equals("scripts")) {
             file.driver(tool);
         }
-        scene.agents().startAll();
+        fixture.agents().startAll();
         awaitDocumented();
     }
 
     private void awaitDocumented() {
-        scene.awaitAllUp();
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
+        fixture.awaitAllUp();
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
         awaitWatch(FIRST);
     }
 
     /** A cluster in which flip1 holds one address, and a host beside it that is none of its. */
-    private Stranger oneAddress(String address, String conflict) {
-        scene.cluster(
+    private RivalHost oneAddress(String address, String conflict) {
+        fixture.cluster(
                 List.of("flip", "flip1", "flip2", "stranger"),
                 List.of(address),
                 hosts -> {
@@ -74,15 +74,15 @@ class ConflictTest {
                     file.addresses(address).addProperty("conflict", conflict);
                     return file;
                 });
-        scene.agents().startAll();
+        fixture.agents().startAll();
         awaitOwner(address);
         awaitWatch(address);
-        return new Stranger(scene.host("stranger"));
+        return new RivalHost(fixture.host("stranger"));
     }
 
     private void awaitOwner(String address) {
-        scene.awaitTable(Map.of(address, "flip1"));
-        scene.awaitStatus(
+        fixture.awaitTable(Map.of(address, "flip1"));
+        fixture.awaitStatus(
                 "flip1",
                 status ->
                         status.leased()
@@ -90,7 +90,7 @@ class ConflictTest {
                                 && List.of("flip", "flip1", "flip2").stream()
                                         .map(status::stateOf)
                                         .allMatch("up"::equals));
-        scene.awaitAnswer(address, "flip1");
+        fixture.awaitAnswer(address, "flip1");
     }
 
     /** Until the watch on flip1's host has opened the ears that it needs for that address. */
@@ -99,7 +99,7 @@ class ConflictTest {
         await().atMost(TIMEOUT)
                 .until(
                         () ->
-                                scene.host("flip1")
+                                fixture.host("flip1")
                                         .namespace()
                                         .run("cat", "/proc/net/packet")
                                         .contains(" " + kind + " "));
@@ -110,21 +110,21 @@ class ConflictTest {
     }
 
     private String hardware(String host) {
-        return Stranger.hardware(scene.host(host));
+        return RivalHost.hardware(fixture.host(host));
     }
 
     private void cutAgentOff(String host) {
-        List<String> nft = scene.host(host).namespace().inside(List.of("nft", "-f", "-"));
+        List<String> nft = fixture.host(host).namespace().inside(List.of("nft", "-f", "-"));
         Command.feed(ONLY_AGENTS, nft.toArray(String[]::new));
     }
 
     private void healAgent(String host) {
-        scene.host(host).namespace().run("nft", "delete", "table", "inet", "agents");
+        fixture.host(host).namespace().run("nft", "delete", "table", "inet", "agents");
     }
 
     private void awaitLine(String line) {
         assertThat(
-                        scene.agents()
+                        fixture.agents()
                                 .agent("flip1")
                                 .awaitLine(Pattern.compile(Pattern.quote(line)), TIMEOUT))
                 .as("flip1 says: %s", line)
@@ -133,7 +133,7 @@ class ConflictTest {
 
     /** Processes on flip1's host that run this program. */
     private List<ProcessHandle> processes(String program) {
-        return scene.host("flip1").namespace().processes().stream()
+        return fixture.host("flip1").namespace().processes().stream()
                 .map(process -> ProcessHandle.of(process))
                 .flatMap(Optional::stream)
                 .filter(each -> each.info().commandLine().orElse("").contains(program))
@@ -142,7 +142,7 @@ class ConflictTest {
 
     private void awaitHolders(String address, String... hosts) {
         assertThat(
-                        scene.lab()
+                        fixture.lab()
                                 .timeline()
                                 .await(
                                         timeline -> timeline.holders(address).equals(Set.of(hosts)),
@@ -152,7 +152,7 @@ class ConflictTest {
     }
 
     private Sniffer sniffer() {
-        return Sniffer.on(scene.lab().hosts(), scene.host("flip1"));
+        return Sniffer.on(fixture.lab().hosts(), fixture.host("flip1"));
     }
 
     private void awaitAnnouncement(Sniffer sniffer, String address, String host) {
@@ -173,16 +173,16 @@ class ConflictTest {
         for (int time = 0; time < TIMES; time++) {
             long cut = System.nanoTime();
             cutAgentOff("flip1");
-            scene.awaitTable(FLIP_HAS_BOTH);
+            fixture.awaitTable(FLIP_HAS_BOTH);
             System.out.printf(
                     "%s: %s was on two servers for %d ms%n",
                     tool,
                     FIRST,
-                    scene.lab().timeline().onSeveral(FIRST, cut, System.nanoTime()).toMillis());
-            scene.awaitAnswer(FIRST, "flip");
+                    fixture.lab().timeline().onSeveral(FIRST, cut, System.nanoTime()).toMillis());
+            fixture.awaitAnswer(FIRST, "flip");
             awaitLine(
                     claimed(FIRST, hardware("flip"), "there is no lease here, so it is released"));
-            scene.assertNothingMoves();
+            fixture.assertNothingMoves();
 
             healAgent("flip1");
             awaitDocumented();
@@ -194,8 +194,8 @@ class ConflictTest {
         oneAddress(SIX, "yield");
 
         cutAgentOff("flip1");
-        scene.awaitTable(Map.of(SIX, "flip"));
-        scene.awaitAnswer(SIX, "flip");
+        fixture.awaitTable(Map.of(SIX, "flip"));
+        fixture.awaitAnswer(SIX, "flip");
 
         healAgent("flip1");
         awaitOwner(SIX);
@@ -211,7 +211,7 @@ class ConflictTest {
             awaitLine(claimed(FIRST, hardware("flip"), "it is announced again"));
             awaitAnnouncement(sniffer, FIRST, "flip1");
         }
-        scene.assertNothingMoves();
+        fixture.assertNothingMoves();
 
         healAgent("flip1");
         awaitOwner(FIRST);
@@ -224,7 +224,7 @@ class ConflictTest {
         cutAgentOff("flip1");
         awaitHolders(FIRST, "flip", "flip1");
         awaitLine(claimed(FIRST, hardware("flip"), "nothing is done about it"));
-        scene.assertNothingMoves();
+        fixture.assertNothingMoves();
 
         healAgent("flip1");
         awaitOwner(FIRST);
@@ -233,7 +233,7 @@ class ConflictTest {
     @ParameterizedTest
     @ValueSource(strings = {FIRST, SIX})
     void aStrangerTakesNothingFromAnOwnerWithALease(String held) {
-        Stranger stranger = oneAddress(held, "yield");
+        RivalHost stranger = oneAddress(held, "yield");
         long before = System.nanoTime();
 
         try (Sniffer sniffer = sniffer()) {
@@ -242,8 +242,8 @@ class ConflictTest {
             awaitAnnouncement(sniffer, held, "flip1");
         }
 
-        scene.awaitAnswer(held, "flip1");
-        scene.awaitStatus(
+        fixture.awaitAnswer(held, "flip1");
+        fixture.awaitStatus(
                 "flip1",
                 status ->
                         status.json().getAsJsonObject("counters").get("contested").getAsLong() >= 1
@@ -253,7 +253,7 @@ class ConflictTest {
                                                         it.endsWith(
                                                                 "claimed by "
                                                                         + stranger.hardware())));
-        assertThat(scene.lab().timeline().since(before)).as("changes").isEmpty();
+        assertThat(fixture.lab().timeline().since(before)).as("changes").isEmpty();
     }
 
     @Test
@@ -269,7 +269,7 @@ class ConflictTest {
 
     @Test
     void aWatchThatIsKilledIsStartedAgain() {
-        Stranger stranger = oneAddress(FIRST, "yield");
+        RivalHost stranger = oneAddress(FIRST, "yield");
 
         processes("watch.pl").forEach(ProcessHandle::destroyForcibly);
 
@@ -278,6 +278,6 @@ class ConflictTest {
         awaitWatch(FIRST);
         stranger.claims(address(FIRST));
         awaitLine(claimed(FIRST, stranger.hardware(), "it is announced again"));
-        scene.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(FIRST, "flip1");
     }
 }

@@ -1,9 +1,9 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,57 +20,57 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A disk that forgets, or cannot be written, is told of and costs the others nothing. */
 @NeedsNamespaces
 class DiskTroubleTest {
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aTruncatedPromiseFileIsToldOfAndTheServerComesBack() throws IOException {
-        scene.useSharedCluster();
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.useSharedCluster();
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
 
         byte[] whole = Files.readAllBytes(promise());
         Files.write(promise(), Arrays.copyOf(whole, whole.length / 2));
-        scene.bootAndStart("flip1");
+        fixture.bootAndStart("flip1");
 
         assertDamageIsToldOnce(gone);
     }
 
     @Test
     void aFlippedBitInThePromiseFileIsToldOfAndTheServerComesBack() throws IOException {
-        scene.useSharedCluster();
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.useSharedCluster();
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
 
         byte[] bytes = Files.readAllBytes(promise());
         bytes[bytes.length / 2] ^= 0x10;
         Files.write(promise(), bytes);
-        scene.bootAndStart("flip1");
+        fixture.bootAndStart("flip1");
 
         assertDamageIsToldOnce(gone);
     }
 
     @Test
     void aReadOnlyDataDirIsToldOfAndTheOthersServe() {
-        scene.useSharedCluster();
-        scene.rebootWithoutAgent("flip1");
+        fixture.useSharedCluster();
+        fixture.rebootWithoutAgent("flip1");
 
-        Path dir = scene.agents().dataDir("flip1");
+        Path dir = fixture.agents().dataDir("flip1");
         Daemon agent = startOn("mount -t tmpfs -o mode=700,ro lab " + dir);
 
-        assertEndsSaying(agent, Says.READ_ONLY, dir);
-        scene.awaitAnswer(FIRST, "flip");
-        scene.agents().start("flip1");
-        scene.awaitTable(ALL_UP);
+        assertEndsSaying(agent, LogPatterns.READ_ONLY, dir);
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.agents().start("flip1");
+        fixture.awaitTable(ALL_UP);
     }
 
     @Test
     void aFullDataDirIsToldOfAndTheOthersServe() {
-        scene.useSharedCluster();
-        scene.rebootWithoutAgent("flip1");
+        fixture.useSharedCluster();
+        fixture.rebootWithoutAgent("flip1");
 
-        Path dir = scene.agents().dataDir("flip1");
+        Path dir = fixture.agents().dataDir("flip1");
         Daemon agent =
                 startOn(
                         "mount -t tmpfs -o mode=700,size=64k lab "
@@ -79,24 +79,24 @@ class DiskTroubleTest {
                                 + dir
                                 + "/filler 2>/dev/null || true; }");
 
-        assertEndsSaying(agent, Says.DISK_FULL, dir);
-        scene.awaitAnswer(FIRST, "flip");
-        scene.agents().start("flip1");
-        scene.awaitTable(ALL_UP);
+        assertEndsSaying(agent, LogPatterns.DISK_FULL, dir);
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.agents().start("flip1");
+        fixture.awaitTable(ALL_UP);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void aServerWhoseDiskIsFullHandsOverWhenItIsStopped(String tools) {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }
-        Path dir = scene.agents().dataDir("flip1");
+        Path dir = fixture.agents().dataDir("flip1");
         Daemon agent = startOn("mount -t tmpfs -o mode=700,size=1m lab " + dir);
-        scene.agents().start("flip");
-        scene.agents().start("flip2");
-        scene.awaitAllUp();
+        fixture.agents().start("flip");
+        fixture.agents().start("flip2");
+        fixture.awaitAllUp();
         String fill = "cat /dev/zero > " + dir + "/filler 2> /dev/null || true";
         String itsFiles = "--mount=/proc/" + agent.pid() + "/ns/mnt";
         Command.run("nsenter", itsFiles, "--", "sh", "-c", fill);
@@ -105,25 +105,25 @@ class DiskTroubleTest {
         agent.signal(Daemon.TERM);
 
         assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.assertNeverOnTwoSince(stopped);
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.assertNeverOnTwoSince(stopped);
     }
 
     private Path promise() {
-        return scene.agents().dataDir("flip1").resolve("promise");
+        return fixture.agents().dataDir("flip1").resolve("promise");
     }
 
     /** Starts flip1's agent where the folder is something else, for it alone. */
     private Daemon startOn(String mount) {
-        return scene.agents().startAfter("flip1", mount);
+        return fixture.agents().startAfter("flip1", mount);
     }
 
     private void assertDamageIsToldOnce(long gone) {
-        Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitLine(Says.DAMAGED, TIMEOUT)).isTrue();
-        scene.awaitTable(ALL_UP);
-        assertThat(agent.lines(Says.DAMAGED)).hasSize(1);
-        scene.assertNeverOnTwoSince(gone);
+        Daemon agent = fixture.agents().agent("flip1");
+        assertThat(agent.awaitLine(LogPatterns.DAMAGED, TIMEOUT)).isTrue();
+        fixture.awaitTable(ALL_UP);
+        assertThat(agent.lines(LogPatterns.DAMAGED)).hasSize(1);
+        fixture.assertNeverOnTwoSince(gone);
     }
 
     private static void assertEndsSaying(Daemon agent, Pattern what, Path where) {

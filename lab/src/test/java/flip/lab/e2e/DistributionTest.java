@@ -37,23 +37,23 @@ class DistributionTest {
     private static final Map<String, String> WITHOUT_CHARLIE_AND_BRAVO =
             table("alpha", "echo", "alpha", "alpha", "delta", "delta", "echo");
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void everyAddressIsWhereTheRuleSays() {
-        scene.cluster(SERVERS, ADDRESSES, DistributionTest::file);
-        scene.agents().startAll();
-        scene.awaitTable(ALL_UP);
+        fixture.cluster(SERVERS, ADDRESSES, DistributionTest::file);
+        fixture.agents().startAll();
+        fixture.awaitTable(ALL_UP);
 
-        scene.crash("charlie");
-        scene.awaitTable(WITHOUT_CHARLIE);
-        scene.crash("bravo");
-        scene.awaitTable(WITHOUT_CHARLIE_AND_BRAVO);
-        scene.bootAndStart("bravo");
-        scene.awaitTable(WITHOUT_CHARLIE);
-        scene.bootAndStart("charlie");
-        scene.awaitTable(ALL_UP);
-        scene.assertNeverOnTwoSince(0);
+        fixture.crash("charlie");
+        fixture.awaitTable(WITHOUT_CHARLIE);
+        fixture.crash("bravo");
+        fixture.awaitTable(WITHOUT_CHARLIE_AND_BRAVO);
+        fixture.bootAndStart("bravo");
+        fixture.awaitTable(WITHOUT_CHARLIE);
+        fixture.bootAndStart("charlie");
+        fixture.awaitTable(ALL_UP);
+        fixture.assertNeverOnTwoSince(0);
     }
 
     private static ClusterFile file(Hosts hosts) {

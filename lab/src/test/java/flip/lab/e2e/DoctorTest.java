@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,12 +19,12 @@ class DoctorTest {
     private static final String WITHOUT_NFT =
             "mount --bind /dev/null \"$(PATH=$PATH:/usr/sbin:/sbin command -v nft)\"";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     /** Tried again and again, because a round trip may be late on a busy machine. */
     @Test
     void aHostOnWhichAllWorksFailsInNothing() {
-        scene.allUp(Timings.TOLERANT);
+        fixture.allUp(Timings.TOLERANT);
 
         await().atMost(TIMEOUT).untilAsserted(this::assertReady);
     }
@@ -45,7 +45,7 @@ class DoctorTest {
 
     @Test
     void aFileThatLacksAVoterOfTheClusterIsNamed() {
-        ClusterFile file = scene.allUp(Timings.TOLERANT);
+        ClusterFile file = fixture.allUp(Timings.TOLERANT);
 
         file.server("flip").addProperty("voter", false);
 
@@ -58,7 +58,7 @@ class DoctorTest {
 
     @Test
     void anInterfaceThatIsNotThereIsNamed() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"eth9\"}"));
 
         assertThat(doctor("flip1", "true", 1))
@@ -70,9 +70,9 @@ class DoctorTest {
 
     @Test
     void anInterfaceThatWouldLoseItsRoutesIsNamed() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"card0\"}"));
-        scene.host("flip1").namespace().ip("link", "add", "card0", "type", "bridge");
+        fixture.host("flip1").namespace().ip("link", "add", "card0", "type", "bridge");
 
         assertThat(doctor("flip1", "true", 0))
                 .filteredOn(line -> line.matches("warn +interface card0.*"))
@@ -83,7 +83,7 @@ class DoctorTest {
 
     @Test
     void aPathMtuThatStrangersCanLowerIsNamedUntilItHasALimit() {
-        scene.documented(Timings.TOLERANT);
+        fixture.documented(Timings.TOLERANT);
 
         assertThat(doctor("flip1", "true", 0))
                 .anyMatch(line -> line.matches("warn +path MTU .* 552.*min_pmtu=1280.*"));
@@ -93,10 +93,10 @@ class DoctorTest {
 
     @Test
     void aMachineThatHasAnAddressAlreadyIsNamed() {
-        scene.documented(Timings.TOLERANT);
-        Netns other = scene.host("flip2").namespace();
+        fixture.documented(Timings.TOLERANT);
+        Netns other = fixture.host("flip2").namespace();
         other.ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
-        scene.host("flip1")
+        fixture.host("flip1")
                 .namespace()
                 .ip("route", "replace", "192.168.0.0/24", "dev", Host.INTERFACE);
 
@@ -104,15 +104,15 @@ class DoctorTest {
                 .filteredOn(line -> line.matches("warn +address 192.*"))
                 .singleElement()
                 .asString()
-                .contains(FIRST, "the machine " + Stranger.hardware(scene.host("flip2")));
+                .contains(FIRST, "the machine " + RivalHost.hardware(fixture.host("flip2")));
     }
 
     /** No ARP tells of these copies, so status may say healthy. Even the arbiter has one. */
     @ParameterizedTest
     @CsvSource({"flip1, 192.168.0.7, 192.168.0.7", "flip2, fd00::7, fd00:0:0:0:0:0:0:7"})
     void anAddressOnAnotherInterfaceIsNamed(String server, String address, String shown) {
-        scene.documented(Timings.TOLERANT).addresses(address);
-        Netns host = scene.host(server).namespace();
+        fixture.documented(Timings.TOLERANT).addresses(address);
+        Netns host = fixture.host(server).namespace();
         host.ip("address", "add", address, "dev", Host.INTERFACE);
 
         assertThat(doctor(server, "true", 0)).noneMatch(line -> line.contains("does not remove"));
@@ -129,7 +129,7 @@ class DoctorTest {
     /** With nft, the kernel accepts the rules. */
     @Test
     void withoutNftThereIsNoKernelLease() {
-        scene.documented(Timings.TOLERANT)
+        fixture.documented(Timings.TOLERANT)
                 .driver("ip_driver")
                 .system("ip")
                 .addProperty("kernel_lease", true);
@@ -144,7 +144,7 @@ class DoctorTest {
     /** Each host uses the first address that it finds, and the order may differ between hosts. */
     @Test
     void aServerWhoseNameHasSeveralAddressesIsNamed() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.server("flip").addProperty("ip", "one.example.org");
         file.server("flip2").addProperty("ip", "two.example.org");
         String names =
@@ -154,8 +154,10 @@ class DoctorTest {
                 %s two.example.org
                 """
                         .formatted(
-                                scene.host("flip").ip(), scene.host("flip2").ip(), Hosts.NET + 200);
-        String hosts = scene.script("hosts", names, "rw-r--r--");
+                                fixture.host("flip").ip(),
+                                fixture.host("flip2").ip(),
+                                Hosts.NET + 200);
+        String hosts = fixture.script("hosts", names, "rw-r--r--");
 
         assertThat(doctor("flip1", "mount --bind " + hosts + " /etc/hosts", 0))
                 .filteredOn(line -> line.matches("warn +source .*"))
@@ -166,7 +168,7 @@ class DoctorTest {
 
     /** Output of the doctor on that host, after a shell has prepared something for it alone. */
     private List<String> doctor(String host, String shell, int exitCode) {
-        Daemon doctor = scene.agents().look(host, shell, "doctor");
+        Daemon doctor = fixture.agents().look(host, shell, "doctor");
         assertThat(doctor.awaitEnd(TIMEOUT)).as("it ends").isTrue();
         assertThat(doctor.exitCode()).as("%s", doctor.lines()).isEqualTo(exitCode);
         return doctor.lines();

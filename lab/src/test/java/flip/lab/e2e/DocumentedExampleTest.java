@@ -1,10 +1,10 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,15 +42,15 @@ class DocumentedExampleTest {
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void threeAgentsOnOneMachineYieldTheDocumentedTables() throws IOException {
-        scene.cluster(
+        fixture.cluster(
                 List.of(MACHINE),
                 List.of(FIRST, SECOND),
                 hosts -> ClusterFile.bare(Timings.DOCUMENTED));
-        Path folder = Files.createDirectory(scene.agents().folder().resolve("config"));
+        Path folder = Files.createDirectory(fixture.agents().folder().resolve("config"));
         // Scripts are looked for beside the file's folder, as in the project itself.
         Files.createSymbolicLink(
                 folder.resolveSibling("scripts"), Repository.root().resolve("scripts"));
@@ -60,16 +60,16 @@ class DocumentedExampleTest {
         }
         Daemon machine =
                 Daemon.start(
-                        scene.host(MACHINE),
+                        fixture.host(MACHINE),
                         List.of("sh", "-c", OWN_FOLDERS),
                         Map.of(),
-                        scene.agents().folder().resolve("machine.log"));
+                        fixture.agents().folder().resolve("machine.log"));
         assertThat(machine.awaitLine(Pattern.compile("ready"), TIMEOUT)).isTrue();
 
         SERVERS.forEach(server -> start(machine, server, file));
         awaitDocumented(machine, ALL_UP);
 
-        scene.agents().agent("flip1").kill();
+        fixture.agents().agent("flip1").kill();
         awaitDocumented(machine, FLIP_HAS_BOTH);
 
         // Its start sweep takes away what it held itself, and leaves alone what flip holds.
@@ -92,7 +92,7 @@ class DocumentedExampleTest {
 
     private void nft(String... commands) {
         for (String command : commands) {
-            scene.host(MACHINE).namespace().run("nft", command);
+            fixture.host(MACHINE).namespace().run("nft", command);
         }
     }
 
@@ -117,7 +117,7 @@ class DocumentedExampleTest {
     }
 
     private void start(Daemon machine, String server, Path file) {
-        scene.agents().startInside(machine, MACHINE, server, file);
+        fixture.agents().startInside(machine, MACHINE, server, file);
     }
 
     private void awaitOnLoopback(String... addresses) {
@@ -133,7 +133,7 @@ class DocumentedExampleTest {
     }
 
     private String loopback() {
-        return scene.host(MACHINE).namespace().ip("address", "show", "dev", "lo");
+        return fixture.host(MACHINE).namespace().ip("address", "show", "dev", "lo");
     }
 
     private void awaitTable(Daemon machine, Map<String, String> table) {

@@ -1,10 +1,10 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,20 +19,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The documented cluster with its addresses held by the resident driver. */
 @NeedsNamespaces
 class DrivenClusterTest {
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     private void allUp(String policy) {
-        scene.documented(Timings.TOLERANT).policy(policy).driver("ip_driver");
-        scene.agents().startAll();
-        scene.awaitAllUp();
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
+        fixture.documented(Timings.TOLERANT).policy(policy).driver("ip_driver");
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
     }
 
     private long driver(String host) {
         try {
             String lock =
-                    Files.readString(scene.agents().dataDir(host).resolve("ip_driver.lock"))
+                    Files.readString(fixture.agents().dataDir(host).resolve("ip_driver.lock"))
                             .strip();
             return lock.isEmpty() ? 0 : Long.parseLong(lock);
         } catch (IOException e) {
@@ -49,46 +49,46 @@ class DrivenClusterTest {
         allUp("stop");
 
         long gone = System.nanoTime();
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitAnswer(FIRST, "flip");
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
 
-        scene.bootAndStart("flip1");
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.assertNeverOnTwoSince(gone);
+        fixture.bootAndStart("flip1");
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.assertNeverOnTwoSince(gone);
     }
 
     @Test
     void anAgentThatIsAskedToEndHandsOverAndItsDriverEnds() {
         allUp("stop");
-        scene.disableLeaseExpiry();
-        Daemon agent = scene.agents().agent("flip1");
+        fixture.disableLeaseExpiry();
+        Daemon agent = fixture.agents().agent("flip1");
         long driver = driver("flip1");
 
         long asked = System.nanoTime();
         agent.signal(Daemon.TERM);
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitTable(FLIP_HAS_BOTH);
 
         assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
         assertThat(agent.exitCode()).isZero();
         assertThat(ProcessHandle.of(driver)).isEmpty();
-        scene.assertNeverOnTwoSince(asked);
+        fixture.assertNeverOnTwoSince(asked);
     }
 
     @Test
     void underStopWhatAnAgentHoldsThatHangsIsGivenBackWithItsLease() {
         allUp("stop");
-        Daemon agent = scene.agents().agent("flip1");
+        Daemon agent = fixture.agents().agent("flip1");
 
         long hung = System.nanoTime();
         agent.signal(Daemon.STOP);
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitTable(FLIP_HAS_BOTH);
 
         agent.signal(Daemon.CONTINUE);
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.assertNeverOnTwoSince(hung);
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.assertNeverOnTwoSince(hung);
     }
 
     /**
@@ -98,21 +98,21 @@ class DrivenClusterTest {
     @Test
     void underFreezeWhatAnAgentHoldsThatHangsIsGivenBackAndItComesBackWhenItGoesOn() {
         allUp("freeze");
-        Daemon agent = scene.agents().agent("flip1");
+        Daemon agent = fixture.agents().agent("flip1");
 
         agent.signal(Daemon.STOP);
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitAnswer(FIRST, "flip");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
 
         agent.signal(Daemon.CONTINUE);
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
     }
 
     @Test
     void anAgentWhoseDriverIsKilledHasAnotherHoldTheSame() {
         allUp("stop");
-        Daemon agent = scene.agents().agent("flip1");
+        Daemon agent = fixture.agents().agent("flip1");
         long former = driver("flip1");
         assertThat(agent.awaitLine(Pattern.compile("ip_driver has the last will"), TIMEOUT))
                 .isTrue();
@@ -121,15 +121,15 @@ class DrivenClusterTest {
         killDriver("flip1");
         assertThat(agent.awaitLine(Pattern.compile("had its last will is gone"), TIMEOUT)).isTrue();
         await().atMost(TIMEOUT).until(() -> driver("flip1") != former && driver("flip1") != 0);
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip1", status -> status.here(ClusterFile.SYSTEM, FIRST).equals("alive"));
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
 
         // It is held by the new one: that gives it back.
         agent.kill();
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.assertNeverOnTwoSince(killed);
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.assertNeverOnTwoSince(killed);
     }
 
     @Test
@@ -141,11 +141,11 @@ class DrivenClusterTest {
         assertThat(Netns.signal(Math.toIntExact(former), Daemon.STOP)).isTrue();
         await().atMost(TIMEOUT).until(() -> ProcessHandle.of(former).isEmpty());
         await().atMost(TIMEOUT).until(() -> driver("flip1") != former && driver("flip1") != 0);
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip1", status -> status.here(ClusterFile.SYSTEM, FIRST).equals("alive"));
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.assertNeverOnTwoSince(stopped);
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.assertNeverOnTwoSince(stopped);
     }
 
     @Test
@@ -154,7 +154,7 @@ class DrivenClusterTest {
 
         long removed = removeByHand("flip1", FIRST);
         assertThat(
-                        scene.lab()
+                        fixture.lab()
                                 .timeline()
                                 .await(
                                         timeline ->
@@ -162,23 +162,23 @@ class DrivenClusterTest {
                                                         .anyMatch(Timeline.Change::present),
                                         TIMEOUT))
                 .isTrue();
-        scene.awaitTable(ALL_UP);
-        scene.assertNeverOnTwoSince(removed);
+        fixture.awaitTable(ALL_UP);
+        fixture.assertNeverOnTwoSince(removed);
     }
 
     @Test
     void addressesOfAKilledAgentAndDriverAreReleased() {
         allUp("stop");
-        Daemon agent = scene.agents().agent("flip1");
+        Daemon agent = fixture.agents().agent("flip1");
 
         agent.signal(Daemon.STOP);
         killDriver("flip1");
         agent.kill();
-        assertThat(scene.lab().timeline().holders(FIRST)).contains("flip1");
-        assertThat(scene.agents().release("flip1")).isZero();
+        assertThat(fixture.lab().timeline().holders(FIRST)).contains("flip1");
+        assertThat(fixture.agents().release("flip1")).isZero();
 
-        scene.awaitTable(FLIP_HAS_BOTH);
-        assertThat(scene.lab().timeline().table(Set.of(FIRST))).containsEntry(FIRST, "flip");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        assertThat(fixture.lab().timeline().table(Set.of(FIRST))).containsEntry(FIRST, "flip");
     }
 
     /**
@@ -192,7 +192,7 @@ class DrivenClusterTest {
                 .until(
                         () -> {
                             before.set(System.nanoTime());
-                            scene.host(host)
+                            fixture.host(host)
                                     .namespace()
                                     .ip("addr", "del", address + "/32", "dev", Host.INTERFACE);
                             return true;

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.GUARDED;
-import static flip.lab.e2e.DriverScene.ON_ETH0;
+import static flip.lab.e2e.DriverFixture.GUARDED;
+import static flip.lab.e2e.DriverFixture.ON_ETH0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -32,13 +32,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DriverNeighboursTest {
     private static final int PORT = 7000;
 
-    @AutoClose private final DriverScene scene = new DriverScene();
-    private final Path folder = scene.folder();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    private final Path folder = fixture.folder();
 
     @ParameterizedTest
     @ValueSource(strings = {"192.168.0.1", "fd00:90::1"})
     void aNeighbourThatKnewAnAddressElsewhereIsToldAtOnceAndAgain(String address) {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         clientKnowsElsewhere(address);
 
         assertThat(driver.ask("alive ip %s %s".formatted(address, ON_ETH0))).isEqualTo("ok");
@@ -64,7 +64,7 @@ class DriverNeighboursTest {
                                 + "add chain arp lab in { type filter hook input priority 0; };"
                                 + "add rule arp lab in limit rate over 20/second burst 5 packets"
                                 + " drop");
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         List<String> addresses =
                 IntStream.range(100, 150).mapToObj(each -> "192.168.0." + each).toList();
         addresses.forEach(this::clientKnowsElsewhere);
@@ -81,9 +81,9 @@ class DriverNeighboursTest {
     @ValueSource(strings = {"192.168.0.1", "fd00:90::1"})
     @Timeout(60)
     void aClientIsResetWhenTheAgentDiesOnABusyHost(String address) throws IOException {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my $of = \\&Flip::Connections::of;",
                                 "*Flip::Connections::of = sub {",
                                 "    select undef, undef, undef, 0.02;",
@@ -95,14 +95,14 @@ class DriverNeighboursTest {
         // On all addresses of both families, so that one of IPv4 is an IPv4 address written as
         // IPv6.
         try (ServerSocketChannel server =
-                        scene.host()
+                        fixture.host()
                                 .namespace()
                                 .call(
                                         () ->
                                                 ServerSocketChannel.open()
                                                         .bind(new InetSocketAddress(PORT)));
                 SocketChannel client =
-                        scene.lab()
+                        fixture.lab()
                                 .hosts()
                                 .client()
                                 .namespace()
@@ -125,10 +125,10 @@ class DriverNeighboursTest {
     void connectionsForWhichAReleaseHasNoTimeEndAfterIt(boolean byTheNextDriver)
             throws IOException {
         String address = "fd00:90::1";
-        Netns host = scene.host().namespace();
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        Netns host = fixture.host().namespace();
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my $all = \\&Flip::Connections::reset_all;",
                                 "*Flip::Connections::reset_all = sub { $all->(shift, 0, @_[1 .. $#_]) };"));
         assertThat(driver.next()).startsWith("hello ");
@@ -148,12 +148,12 @@ class DriverNeighboursTest {
                                                 SocketChannel.open(
                                                         new InetSocketAddress(address, PORT))));
             }
-            await().atMost(SpokenDriver.TIMEOUT).until(() -> open.get().lines().count() == 150);
+            await().atMost(DriverSession.TIMEOUT).until(() -> open.get().lines().count() == 150);
 
             if (byTheNextDriver) {
                 driver.signal(Netns.KILL);
                 assertThat(driver.exitCode()).isNotZero();
-                assertThat(scene.driver().ask("clock")).startsWith("ok ");
+                assertThat(fixture.driver().ask("clock")).startsWith("ok ");
             } else {
                 assertThat(driver.ask("down ip %s %s".formatted(address, GUARDED))).isEqualTo("ok");
             }
@@ -174,7 +174,7 @@ class DriverNeighboursTest {
                         .formatted(folder));
 
         assertThat(log()).content().contains("connections were not reset in time");
-        assertThat(scene.start(Map.of()).next()).startsWith("hello ");
+        assertThat(fixture.start(Map.of()).next()).startsWith("hello ");
     }
 
     @Test
@@ -187,9 +187,9 @@ class DriverNeighboursTest {
     /** Each release waits for the kernel. Twelve in a row took longer than a guard of 60 ms. */
     @Test
     void systemsWhoseLeasesEndTogetherAreReleasedTogether() {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "open STDERR, '>', '%s';".formatted(log()),
                                 "*Flip::Connections::reset_in_child = sub { print STDERR \"$#_\\n\" };"));
         assertThat(driver.next()).startsWith("hello ");
@@ -202,7 +202,7 @@ class DriverNeighboursTest {
         long last = ends;
 
         driver.signal(Daemon.STOP);
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> System.nanoTime() > last);
+        await().atMost(DriverSession.TIMEOUT).until(() -> System.nanoTime() > last);
         driver.signal(Daemon.CONTINUE);
 
         assertThat(List.of(driver.next(), driver.next(), driver.next()))
@@ -212,8 +212,8 @@ class DriverNeighboursTest {
 
     /** Has a driver with that change in its code acquire an address, release it, and end. */
     private void assertReleasesWith(String change) {
-        SpokenDriver driver =
-                scene.start(scene.changed("open STDERR, '>', '%s';".formatted(log()), change));
+        DriverSession driver =
+                fixture.start(fixture.changed("open STDERR, '>', '%s';".formatted(log()), change));
         assertThat(driver.next()).startsWith("hello ");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
 
@@ -221,21 +221,21 @@ class DriverNeighboursTest {
         driver.hangUp();
 
         assertThat(driver.exitCode()).isZero();
-        assertThat(scene.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
+        assertThat(fixture.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
     }
 
     @Test
     void anAddressThatTheKernelCallsADuplicateIsLost() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
-        Netns host = scene.host().namespace();
+        Netns host = fixture.host().namespace();
 
         driver.signal(Daemon.STOP);
         client().ip("addr", "add", "fd00:90::1", "dev", Host.INTERFACE, "nodad");
         host.ip("addr", "del", "fd00:90::1", "dev", Host.INTERFACE);
         host.run("sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/eth0/accept_dad");
         host.ip("addr", "add", "fd00:90::1", "dev", Host.INTERFACE);
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> host.ip("addr").contains("dadfailed"));
+        await().atMost(DriverSession.TIMEOUT).until(() -> host.ip("addr").contains("dadfailed"));
         driver.signal(Daemon.CONTINUE);
 
         assertThat(driver.next()).isEqualTo("lost ip fd00:90::1");
@@ -249,9 +249,9 @@ class DriverNeighboursTest {
 
     @Test
     void noClientConnectsBetweenTheResetAndTheEndOfAnAddress() {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my $remove = \\&Flip::Addresses::remove;",
                                 "*Flip::Addresses::remove = sub {",
                                 "    open my $out, '>', '%s/rules';".formatted(folder),
@@ -261,7 +261,7 @@ class DriverNeighboursTest {
         assertThat(driver.next()).startsWith("hello ");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
-        assertThat(scene.rules()).contains("dormant");
+        assertThat(fixture.rules()).contains("dormant");
 
         assertThat(driver.ask("down ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(folder.resolve("rules"))
@@ -275,7 +275,7 @@ class DriverNeighboursTest {
                 .doesNotContain("dormant", "fd00:90::1");
 
         assertThat(driver.ask("clock")).startsWith("ok ");
-        assertThat(scene.rules()).contains("dormant").doesNotContain("timeout 2s");
+        assertThat(fixture.rules()).contains("dormant").doesNotContain("timeout 2s");
     }
 
     private void clientKnowsElsewhere(String address) {
@@ -292,25 +292,25 @@ class DriverNeighboursTest {
     }
 
     private boolean clientKnowsHere(String address) {
-        String link = scene.host().namespace().ip("-o", "link", "show", "dev", Host.INTERFACE);
+        String link = fixture.host().namespace().ip("-o", "link", "show", "dev", Host.INTERFACE);
         String hardware = link.replaceAll("(?s).*link/ether (\\S+).*", "$1");
         return client().ip("neigh", "show", "to", address, "dev", Host.INTERFACE)
                 .contains(hardware);
     }
 
     private Netns client() {
-        return scene.lab().hosts().client().namespace();
+        return fixture.lab().hosts().client().namespace();
     }
 
     @Test
     void aLabelHasTheRealInterfaceAndNothingThatAShellWouldRun() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         String answer =
                 driver.ask(
                         "alive ip 192.168.0.1 {\"interface\": \"eth0\", \"label\": \"$(id>/a)0123456789\"}");
 
         assertThat(answer).isEqualTo("ok");
-        assertThat(scene.host().namespace().ip("address")).contains(" eth0:ida0123456\n");
+        assertThat(fixture.host().namespace().ip("address")).contains(" eth0:ida0123456\n");
     }
 }

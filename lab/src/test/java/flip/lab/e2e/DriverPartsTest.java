@@ -38,7 +38,9 @@ class DriverPartsTest {
         List<String> command =
                 new ArrayList<>(List.of("perl", "-w", "-I" + TwoHosts.script("lib"), "-e"));
         command.add(String.join("\n", acts));
-        Ran ran = Ran.command(Map.of("PATH", folder + ":" + Ran.usualPath()), command);
+        CommandResult ran =
+                CommandResult.command(
+                        Map.of("PATH", folder + ":" + CommandResult.usualPath()), command);
         assertThat(ran.exitCode()).as(ran.output()).isZero();
         return ran.output().lines().toList();
     }

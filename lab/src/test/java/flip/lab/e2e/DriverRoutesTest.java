@@ -1,6 +1,6 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ON_ETH0;
+import static flip.lab.e2e.DriverFixture.ON_ETH0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 /** Routes of a host while ip_driver holds addresses on it. */
 @NeedsNamespaces
 class DriverRoutesTest {
-    @AutoClose private final DriverScene scene = new DriverScene();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
 
     /** Otherwise they break when the address moves. */
     @Test
     void theHostsOwnConnectionsKeepTheirSource() {
-        Netns host = scene.host().namespace();
+        Netns host = fixture.host().namespace();
         host.ip("addr", "add", "fd00:91::2/64", "dev", "eth0", "nodad");
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         assertThat(driver.ask("alive ip fd00:91::9/64 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive ip fd00:91::a " + ON_ETH0)).isEqualTo("ok");
@@ -29,9 +29,9 @@ class DriverRoutesTest {
 
     @Test
     void aRestartOfTheNetworkLeavesTheHostItsSource() {
-        Netns host = scene.host().namespace();
+        Netns host = fixture.host().namespace();
         host.ip("addr", "add", "10.9.0.2/24", "dev", "eth0");
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         assertThat(driver.ask("alive ip 10.9.0.9/24 " + ON_ETH0)).isEqualTo("ok");
         host.ip("addr", "del", "10.9.0.2/24", "dev", "eth0");
@@ -45,11 +45,11 @@ class DriverRoutesTest {
      */
     @Test
     void routesComeAndGoWithTheAddress() {
-        Netns host = scene.host().namespace();
+        Netns host = fixture.host().namespace();
         String datum =
                 "ip 10.9.0.9/24 {\"interface\":\"eth0\",\"routes\":\"default via 10.9.0.1 metric 7,"
                         + " 10.8.0.0/16 table 1000\"}";
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         for (int times = 0; times < 2; times++) {
             assertThat(driver.ask("alive " + datum)).isEqualTo("ok");
@@ -67,24 +67,24 @@ class DriverRoutesTest {
     /** Neither address may lose the subnet when the other one moves. */
     @Test
     void addressesThatOnlyFlipMovesBringTheirSubnetEach() {
-        scene.host().namespace().ip("addr", "add", "10.9.0.8/24", "dev", "eth0");
-        SpokenDriver driver = scene.driver();
+        fixture.host().namespace().ip("addr", "add", "10.9.0.8/24", "dev", "eth0");
+        DriverSession driver = fixture.driver();
 
         for (String datum : List.of("10.9.0.8/24", "10.9.0.9/24", "10.9.0.8/24")) {
             assertThat(driver.ask("alive ip " + datum + " " + ON_ETH0)).isEqualTo("ok");
         }
 
-        assertThat(scene.addresses()).containsExactlyInAnyOrder("10.9.0.8/24", "10.9.0.9/24");
+        assertThat(fixture.addresses()).containsExactlyInAnyOrder("10.9.0.8/24", "10.9.0.9/24");
     }
 
     /** As `ifdown` and `ifup` do it. The address comes back before the host's own one. */
     @Test
     void aRestartOfTheNetworkThatTakesEverythingAwayIsMended() {
-        Netns host = scene.host().namespace();
+        Netns host = fixture.host().namespace();
         host.ip("addr", "add", "10.9.0.2/24", "dev", "eth0");
         String datum =
                 "ip 10.9.0.9/24 {\"interface\":\"eth0\",\"routes\":\"10.8.0.0/16 via 10.9.0.1\"}";
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask("alive " + datum)).isEqualTo("ok");
 
         host.ip("addr", "flush", "dev", "eth0", "scope", "global");
@@ -94,7 +94,7 @@ class DriverRoutesTest {
         host.ip("link", "set", "eth0", "up");
         host.ip("addr", "add", "10.9.0.2/24", "dev", "eth0");
 
-        await().atMost(SpokenDriver.TIMEOUT)
+        await().atMost(DriverSession.TIMEOUT)
                 .untilAsserted(
                         () -> {
                             assertThat(host.ip("-j", "route", "get", "10.9.0.77"))

@@ -52,7 +52,8 @@ class DriverWordsTest {
         List<String> command =
                 new ArrayList<>(List.of("perl", "-w", "-I" + TwoHosts.script("lib"), "-e"));
         command.add(PRETENDED + String.join("\n", acts));
-        Ran ran = Ran.command(Map.of("PATH", Ran.usualPath()), command);
+        CommandResult ran =
+                CommandResult.command(Map.of("PATH", CommandResult.usualPath()), command);
         assertThat(ran.exitCode()).as(ran.output()).isZero();
         return ran.output().lines().toList();
     }

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -20,28 +20,28 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class EverydayTest {
     private static final String THIRD = "192.168.0.3";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
     private ClusterFile file = ClusterFile.bare(Timings.TOLERANT);
 
     @BeforeEach
     void start() {
         List<String> hosts = List.of("flip", "flip1", "flip2");
         file =
-                scene.cluster(
+                fixture.cluster(
                         hosts,
                         List.of(FIRST, SECOND, THIRD),
                         all -> ClusterFile.documented(all, Timings.TOLERANT).policy("stop"));
-        scene.agents().startAll();
+        fixture.agents().startAll();
         awaitOwners("flip1", "flip", "");
-        hosts.forEach(host -> scene.awaitStatus(host, status -> status.problems().isEmpty()));
+        hosts.forEach(host -> fixture.awaitStatus(host, status -> status.problems().isEmpty()));
     }
 
     private void awaitOwners(String first, String second, String third) {
-        scene.awaitTable(Map.of(FIRST, first, SECOND, second, THIRD, third));
+        fixture.awaitTable(Map.of(FIRST, first, SECOND, second, THIRD, third));
     }
 
     private String flip(String line) {
-        String answer = scene.ask("flip2", line.split(" "));
+        String answer = fixture.ask("flip2", line.split(" "));
         System.out.print("$ flip " + line + "\n" + answer);
         return answer;
     }
@@ -55,16 +55,16 @@ class EverydayTest {
                 .hasLineCount(1);
         awaitOwners("flip", "flip", "");
         assertThat(flip("explain ip " + FIRST)).contains("drained", "kernel");
-        assertThat(scene.refused("flip", "drain", "flip")).contains("no other server is ready");
-        assertThat(scene.refused("flip", "move", "ip", FIRST, "flip1")).contains("it is drained");
-        assertThat(scene.refused("flip", "drain", "web9")).contains("there is no server web9");
+        assertThat(fixture.refused("flip", "drain", "flip")).contains("no other server is ready");
+        assertThat(fixture.refused("flip", "move", "ip", FIRST, "flip1")).contains("it is drained");
+        assertThat(fixture.refused("flip", "drain", "web9")).contains("there is no server web9");
         flip("undrain flip1");
         awaitOwners("flip1", "flip", "");
 
         assertThat(flip("move ip " + SECOND + " flip1 --dry-run")).contains("would move to flip1");
         long banned = System.nanoTime();
         flip("ban flip1 ip --for 4s");
-        scene.awaitTimeline(
+        fixture.awaitTimeline(
                 it ->
                         it.since(banned).stream()
                                 .anyMatch(
@@ -74,24 +74,24 @@ class EverydayTest {
 
         flip("pause");
         assertThat(flip("move ip " + SECOND + " flip1")).contains("after `flip resume`");
-        scene.awaitProblem("flip", "paused");
-        scene.assertNothingMovesFor(Duration.ofSeconds(1));
+        fixture.awaitProblem("flip", "paused");
+        fixture.assertNothingMovesFor(Duration.ofSeconds(1));
         flip("resume");
         awaitOwners("flip1", "flip1", "");
 
         List<String> hosts = file.serverIds();
-        hosts.forEach(scene::crash);
-        hosts.forEach(scene::bootAndStart);
+        hosts.forEach(fixture::crash);
+        hosts.forEach(fixture::bootAndStart);
         awaitOwners("flip1", "flip1", "");
-        scene.awaitStatus("flip2", status -> status.problems().isEmpty());
+        fixture.awaitStatus("flip2", status -> status.problems().isEmpty());
         flip("failback ip " + SECOND);
         awaitOwners("flip1", "flip", "");
-        scene.assertNeverOnTwoSince(begun);
+        fixture.assertNeverOnTwoSince(begun);
 
-        scene.crash("flip");
-        scene.crash("flip1");
-        scene.awaitStatus("flip2", status -> !status.leased());
-        assertThat(scene.refused("flip2", "pause")).contains("no quorum: 1 of 3 voters reached");
+        fixture.crash("flip");
+        fixture.crash("flip1");
+        fixture.awaitStatus("flip2", status -> !status.leased());
+        assertThat(fixture.refused("flip2", "pause")).contains("no quorum: 1 of 3 voters reached");
     }
 
     /** A new kernel lease does not protect the address yet. */
@@ -101,17 +101,17 @@ class EverydayTest {
         changed.system("ip").addProperty("kernel_lease", true);
         Path next =
                 Files.writeString(
-                        scene.agents().folder().resolve("next.json"), changed.json().toString());
+                        fixture.agents().folder().resolve("next.json"), changed.json().toString());
         flip("pause");
 
         String answer = flip("apply " + next + " --yes");
 
         assertThat(answer).contains("keep their former settings until `flip resume`");
-        scene.awaitProblem("flip1", FIRST + " is still held here with its former settings");
-        scene.awaitStatus("flip1", status -> status.kernelLease("ip").equals("unknown"));
+        fixture.awaitProblem("flip1", FIRST + " is still held here with its former settings");
+        fixture.awaitStatus("flip1", status -> status.kernelLease("ip").equals("unknown"));
         flip("resume");
-        scene.awaitStatus("flip1", status -> status.kernelLease("ip").equals("nftables"));
-        scene.awaitStatus("flip1", status -> status.problems().isEmpty());
+        fixture.awaitStatus("flip1", status -> status.kernelLease("ip").equals("nftables"));
+        fixture.awaitStatus("flip1", status -> status.problems().isEmpty());
     }
 
     @Test
@@ -127,16 +127,16 @@ class EverydayTest {
 
         ClusterFile stale = file.copy();
         stale.json().addProperty("version", 9);
-        scene.agents().reload("flip", stale);
-        scene.awaitProblem("flip", "is stale, and is refused");
-        assertThat(scene.lab().timeline().since(begun)).hasSize(1);
+        fixture.agents().reload("flip", stale);
+        fixture.awaitProblem("flip", "is stale, and is refused");
+        assertThat(fixture.lab().timeline().since(begun)).hasSize(1);
 
-        scene.ask("flip", "config", "--save");
-        scene.awaitStatus("flip", status -> status.problems().isEmpty());
-        Path saved = scene.agents().folder().resolve("flip.json");
+        fixture.ask("flip", "config", "--save");
+        fixture.awaitStatus("flip", status -> status.problems().isEmpty());
+        Path saved = fixture.agents().folder().resolve("flip.json");
         assertThat(Files.readString(saved)).contains(THIRD, "the key of the laboratory");
 
-        String old = scene.agents().folder().resolve("flip1.json").toString();
+        String old = fixture.agents().folder().resolve("flip1.json").toString();
         assertThat(flip("apply " + old + " --dry-run")).contains(THIRD);
         flip("apply " + old + " --yes");
         awaitOwners("flip1", "flip", "");
@@ -147,7 +147,7 @@ class EverydayTest {
      */
     @Test
     void aChangeIsNotCompleteWhileAServerHasNotHeardOfIt() {
-        Netns deaf = scene.host("flip1").namespace();
+        Netns deaf = fixture.host("flip1").namespace();
         deaf.run(
                 "nft",
                 "add table ip deaf { chain in { type filter hook input priority 0;"
@@ -155,18 +155,21 @@ class EverydayTest {
 
         Command.Result result =
                 Command.attempt(
-                        "", Scene.TIMEOUT, scene.command("flip", "data", "remove", "ip", FIRST));
+                        "",
+                        ClusterExtension.TIMEOUT,
+                        fixture.command("flip", "data", "remove", "ip", FIRST));
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.output()).contains("flip1 may still act on the former configuration");
-        scene.awaitProblem("flip", "flip1 has not carried out the last agreement");
-        scene.awaitProblem("flip1", "flip1 has not heard of the last agreement");
-        Command.Result paused = Command.attempt("", Scene.TIMEOUT, scene.command("flip", "pause"));
+        fixture.awaitProblem("flip", "flip1 has not carried out the last agreement");
+        fixture.awaitProblem("flip1", "flip1 has not heard of the last agreement");
+        Command.Result paused =
+                Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip", "pause"));
         assertThat(paused.exitCode()).isEqualTo(2);
         assertThat(paused.output()).contains("flip1 may still act on the former configuration");
         deaf.run("nft", "delete table ip deaf");
         flip("resume");
-        scene.awaitStatus("flip", status -> status.problems().isEmpty());
-        assertThat(scene.lab().timeline().holders(FIRST)).isEmpty();
+        fixture.awaitStatus("flip", status -> status.problems().isEmpty());
+        assertThat(fixture.lab().timeline().holders(FIRST)).isEmpty();
     }
 }

@@ -1,11 +1,11 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.NOBODY_HAS_ANY;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.NOBODY_HAS_ANY;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.View;
@@ -27,38 +27,38 @@ class ExitCodeTest {
     /** Much longer than flip1 takes to ask. */
     private static final Duration MATURE = Duration.ofSeconds(10);
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aMachineHaltsWhenAnotherHasComeInUnderItsId() throws IOException {
-        scene.allUp(Timings.TOLERANT);
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
-        Path disk = scene.agents().dataDir("flip1");
+        fixture.allUp(Timings.TOLERANT);
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        Path disk = fixture.agents().dataDir("flip1");
         Path old = disk.resolveSibling("old-disk");
         Files.move(disk, old);
-        scene.bootAndStart("flip1");
-        scene.awaitTable(ALL_UP);
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.bootAndStart("flip1");
+        fixture.awaitTable(ALL_UP);
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
         Path other = disk.resolveSibling("other-disk");
         Files.move(disk, other);
         Files.move(old, disk);
 
-        scene.bootAndStart("flip1");
+        fixture.bootAndStart("flip1");
 
-        Daemon agent = scene.agents().agent("flip1");
+        Daemon agent = fixture.agents().agent("flip1");
         assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).isEqualTo(HALTED);
-        assertThat(agent.lines(Says.HALTED)).as("lines of %s", agent.lines()).hasSize(1);
+        assertThat(agent.lines(LogPatterns.HALTED)).as("lines of %s", agent.lines()).hasSize(1);
         assertThat(agent.lines()).noneMatch(line -> line.startsWith("\tat "));
-        scene.assertNothingMoves();
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.assertNothingMoves();
+        fixture.awaitTable(FLIP_HAS_BOTH);
 
         Files.move(disk, old);
         Files.move(other, disk);
-        scene.agents().start("flip1");
-        scene.awaitTable(ALL_UP);
+        fixture.agents().start("flip1");
+        fixture.awaitTable(ALL_UP);
     }
 
     /**
@@ -68,51 +68,51 @@ class ExitCodeTest {
      */
     @Test
     void aServerThatIsToldOfAnotherViewOfAnEpochSaysSoAndGoesOn() throws IOException {
-        scene.documented(Timings.TOLERANT).json().addProperty("mature", MATURE.toMillis());
-        scene.agents().startAll();
-        scene.awaitAllUp();
-        scene.crash("flip2");
-        scene.awaitStatus("flip1", status -> status.stateOf("flip2").equals("down"));
-        scene.crash("flip");
-        scene.awaitTable(Map.of(FIRST, "flip1", SECOND, ""));
+        fixture.documented(Timings.TOLERANT).json().addProperty("mature", MATURE.toMillis());
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        fixture.crash("flip2");
+        fixture.awaitStatus("flip1", status -> status.stateOf("flip2").equals("down"));
+        fixture.crash("flip");
+        fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, ""));
         View chosen = promise("flip1").read().knownView();
         promise("flip2").know(withLongerGrants(chosen));
 
-        scene.bootAndStart("flip2");
+        fixture.bootAndStart("flip2");
 
-        Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitLine(Says.CONTRADICTED, TIMEOUT)).as("it says so").isTrue();
-        scene.awaitTable(Map.of(FIRST, "flip1", SECOND, "flip1"));
-        scene.bootAndStart("flip");
-        scene.awaitTable(ALL_UP);
+        Daemon agent = fixture.agents().agent("flip1");
+        assertThat(agent.awaitLine(LogPatterns.CONTRADICTED, TIMEOUT)).as("it says so").isTrue();
+        fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, "flip1"));
+        fixture.bootAndStart("flip");
+        fixture.awaitTable(ALL_UP);
         assertThat(agent.isRunning()).isTrue();
         assertThat(dumps("flip1")).isEmpty();
     }
 
     @Test
     void aBrokenInvariantEndsTheProcessAndReleaseLowersWhatItHeld() throws IOException {
-        scene.allUp(Timings.TOLERANT, "freeze");
-        scene.crash("flip2");
-        scene.awaitStatus("flip1", status -> status.stateOf("flip2").equals("down"));
-        scene.crash("flip");
-        scene.awaitTable(Map.of(FIRST, "flip1", SECOND, ""));
+        fixture.allUp(Timings.TOLERANT, "freeze");
+        fixture.crash("flip2");
+        fixture.awaitStatus("flip1", status -> status.stateOf("flip2").equals("down"));
+        fixture.crash("flip");
+        fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, ""));
 
-        Breaker.breaks(scene.agents().agent("flip1"), scene.agents().folder());
+        InvariantBreaker.breaks(fixture.agents().agent("flip1"), fixture.agents().folder());
 
-        Daemon agent = scene.agents().agent("flip1");
+        Daemon agent = fixture.agents().agent("flip1");
         assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).isEqualTo(BROKEN);
-        assertThat(agent.lines(Says.INVARIANT_BROKEN)).isNotEmpty();
+        assertThat(agent.lines(LogPatterns.INVARIANT_BROKEN)).isNotEmpty();
         assertThat(dumps("flip1")).singleElement().satisfies(ExitCodeTest::assertReplayed);
-        scene.awaitTable(Map.of(FIRST, "flip1", SECOND, ""));
+        fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, ""));
 
-        assertThat(scene.agents().release("flip1")).isZero();
-        scene.awaitTable(NOBODY_HAS_ANY);
+        assertThat(fixture.agents().release("flip1")).isZero();
+        fixture.awaitTable(NOBODY_HAS_ANY);
 
-        scene.bootAndStart("flip");
-        scene.bootAndStart("flip2");
-        scene.agents().start("flip1");
-        scene.awaitTable(ALL_UP);
+        fixture.bootAndStart("flip");
+        fixture.bootAndStart("flip2");
+        fixture.agents().start("flip1");
+        fixture.awaitTable(ALL_UP);
     }
 
     /** All that it did before, and why it stopped. */
@@ -143,12 +143,12 @@ class ExitCodeTest {
     }
 
     private PromiseOnDisk promise(String host) {
-        return new PromiseOnDisk(scene.agents().dataDir(host).resolve("promise"));
+        return new PromiseOnDisk(fixture.agents().dataDir(host).resolve("promise"));
     }
 
     /** Dumps that a broken agent wrote of its last events. */
     private Stream<Path> dumps(String host) throws IOException {
-        try (Stream<Path> files = Files.list(scene.agents().dataDir(host))) {
+        try (Stream<Path> files = Files.list(fixture.agents().dataDir(host))) {
             return files
                     .filter(each -> each.getFileName().toString().startsWith("broken-"))
                     .toList()

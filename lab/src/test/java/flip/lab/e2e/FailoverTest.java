@@ -1,11 +1,11 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.NOBODY_HAS_ANY;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.NOBODY_HAS_ANY;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The documented cluster when machines go and come. */
 @NeedsNamespaces
 class FailoverTest {
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void withAllUpEachServerKeepsItsAddressAndStatusShowsThat() {
-        scene.allUp(Timings.TOLERANT);
-        scene.assertNothingMoves();
-        scene.assertNeverOnTwoSince(0);
+        fixture.allUp(Timings.TOLERANT);
+        fixture.assertNothingMoves();
+        fixture.assertNeverOnTwoSince(0);
 
         Command.Result result =
                 Command.attempt(
@@ -35,7 +35,7 @@ class FailoverTest {
                         "status",
                         "--json",
                         "-s",
-                        scene.agents().socket("flip1").toString());
+                        fixture.agents().socket("flip1").toString());
 
         assertThat(result.exitCode()).as(result.output()).isZero();
         AgentStatus status =
@@ -49,133 +49,133 @@ class FailoverTest {
     @Test
     @Tag("smoke")
     void theAddressOfAServerThatIsGoneMovesAndReturnsWithIt() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
-        scene.crash("flip1");
+        fixture.crash("flip1");
         long gone = System.nanoTime();
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitAnswer(FIRST, "flip");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
 
-        scene.bootAndStart("flip1");
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.assertNeverOnTwoSince(gone);
+        fixture.bootAndStart("flip1");
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.assertNeverOnTwoSince(gone);
     }
 
     /** Nobody else could have the data, so nobody waits for {@code mature}. */
     @ParameterizedTest
     @ValueSource(strings = {"restart", "power cut"})
     void afterAllServersWereGoneEachServesAtOnce(String how) {
-        ClusterFile file = scene.allUp(Timings.TOLERANT);
-        scene.reconfigure(Map.of("mature", Scene.NEVER));
+        ClusterFile file = fixture.allUp(Timings.TOLERANT);
+        fixture.reconfigure(Map.of("mature", ClusterExtension.NEVER));
 
         long gone = System.nanoTime();
         for (String server : file.serverIds()) {
             if (how.equals("restart")) {
-                scene.agents().agent(server).signal(Daemon.TERM);
+                fixture.agents().agent(server).signal(Daemon.TERM);
             } else {
-                scene.crash(server);
+                fixture.crash(server);
             }
         }
-        scene.awaitTable(NOBODY_HAS_ANY);
+        fixture.awaitTable(NOBODY_HAS_ANY);
         for (String server : file.serverIds()) {
             if (how.equals("restart")) {
-                assertThat(scene.agents().agent(server).awaitEnd(TIMEOUT)).isTrue();
-                scene.agents().start(server);
+                assertThat(fixture.agents().agent(server).awaitEnd(TIMEOUT)).isTrue();
+                fixture.agents().start(server);
             } else {
-                scene.bootAndStart(server);
+                fixture.bootAndStart(server);
             }
         }
 
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
-        scene.assertNeverOnTwoSince(gone);
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
+        fixture.assertNeverOnTwoSince(gone);
     }
 
     @Test
     void anAgentThatIsAskedToEndHandsOverWithoutATimeOut() {
-        scene.allUp(Timings.TOLERANT);
-        scene.disableLeaseExpiry();
-        Daemon agent = scene.agents().agent("flip1");
+        fixture.allUp(Timings.TOLERANT);
+        fixture.disableLeaseExpiry();
+        Daemon agent = fixture.agents().agent("flip1");
 
         long asked = System.nanoTime();
         agent.signal(Daemon.TERM);
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitTable(FLIP_HAS_BOTH);
 
-        scene.assertNeverOnTwoSince(asked);
-        scene.awaitAnswer(FIRST, "flip");
+        fixture.assertNeverOnTwoSince(asked);
+        fixture.awaitAnswer(FIRST, "flip");
         assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
 
-        scene.agents().start("flip1");
-        scene.awaitTable(ALL_UP);
-        scene.assertNeverOnTwoSince(asked);
+        fixture.agents().start("flip1");
+        fixture.awaitTable(ALL_UP);
+        fixture.assertNeverOnTwoSince(asked);
     }
 
     @Test
     void withoutTheArbiterNothingMoves() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
-        scene.crash("flip2");
-        scene.assertNothingMoves();
+        fixture.crash("flip2");
+        fixture.assertNothingMoves();
 
-        scene.bootAndStart("flip2");
-        scene.assertNothingMoves();
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
+        fixture.bootAndStart("flip2");
+        fixture.assertNothingMoves();
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
     }
 
     @Test
     void aServerWhoseDiskWasLostComesBack() {
-        scene.useSharedCluster();
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.useSharedCluster();
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
         long gone = System.nanoTime();
 
-        scene.agents().wipeDisk("flip1");
-        scene.bootAndStart("flip1");
+        fixture.agents().wipeDisk("flip1");
+        fixture.bootAndStart("flip1");
 
-        scene.awaitTable(ALL_UP);
-        scene.assertNeverOnTwoSince(gone);
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitTable(ALL_UP);
+        fixture.assertNeverOnTwoSince(gone);
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
     }
 
     @Test
     void anAgentThatWasKilledCleansUpWhenItIsStartedAgain() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
-        scene.agents().agent("flip1").kill();
+        fixture.agents().agent("flip1").kill();
         assertThat(
-                        scene.lab()
+                        fixture.lab()
                                 .timeline()
                                 .await(
                                         timeline -> timeline.holders(FIRST).contains("flip"),
                                         TIMEOUT))
                 .as("the others take over from an agent that is dead")
                 .isTrue();
-        scene.agents().start("flip1");
+        fixture.agents().start("flip1");
 
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
     }
 
     @Test
     void aServerWhoseCableIsPulledIsReplacedAndReturnsWithTheCable() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
         long pulled = System.nanoTime();
-        scene.segment().pullCable(scene.host("flip1"));
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitStatus(
+        fixture.segment().pullCable(fixture.host("flip1"));
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitStatus(
                 "flip1",
                 status ->
                         status.problems().stream()
                                 .anyMatch(it -> it.contains("not reached: no carrier")));
 
-        scene.segment().plugCable(scene.host("flip1"));
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.assertNeverOnTwoSince(pulled);
+        fixture.segment().plugCable(fixture.host("flip1"));
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.assertNeverOnTwoSince(pulled);
     }
 }

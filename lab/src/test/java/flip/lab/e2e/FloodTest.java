@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.regex.Pattern;
@@ -27,26 +27,31 @@ class FloodTest {
             }
             """;
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void datagramsWithAWrongChecksumAreLimitedLikeOthers() {
-        scene.allUp(Timings.TOLERANT);
-        Netns stranger = scene.lab().hosts().client().namespace();
+        fixture.allUp(Timings.TOLERANT);
+        Netns stranger = fixture.lab().hosts().client().namespace();
 
         stranger.run(
-                "perl", "-MSocket", "-e", DAMAGED, scene.host("flip1").ip(), "" + ClusterFile.PORT);
+                "perl",
+                "-MSocket",
+                "-e",
+                DAMAGED,
+                fixture.host("flip1").ip(),
+                "" + ClusterFile.PORT);
 
         Pattern paused = Pattern.compile("not read to the end: too many damaged packets");
-        assertThat(scene.agents().agent("flip1").awaitLine(paused, TIMEOUT)).isTrue();
-        scene.awaitAnswer(FIRST, "flip1");
+        assertThat(fixture.agents().agent("flip1").awaitLine(paused, TIMEOUT)).isTrue();
+        fixture.awaitAnswer(FIRST, "flip1");
     }
 
     @Test
     void thousandsOfReloadsBecomeFew() {
-        scene.documented(Timings.TOLERANT);
-        Daemon agent = scene.agents().start("flip");
-        scene.awaitLogLine(Pattern.compile("ready;"), "flip");
+        fixture.documented(Timings.TOLERANT);
+        Daemon agent = fixture.agents().start("flip");
+        fixture.awaitLogLine(Pattern.compile("ready;"), "flip");
 
         Command.run(
                 "perl",

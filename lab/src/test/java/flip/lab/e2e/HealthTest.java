@@ -54,36 +54,37 @@ class HealthTest {
         }
         """;
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void eachFaultMovesTheAddressUntilNoServerIsFit() {
         long begun = System.nanoTime();
-        scene.cluster(
+        fixture.cluster(
                         HOSTS,
-                        List.of(Scene.FIRST),
+                        List.of(ClusterExtension.FIRST),
                         hosts -> WebServers.file(hosts, Duration.ofMillis(500)))
                 .with("ip", "{'failback': 'manual'}");
-        WebServers web = new WebServers(scene.lab());
-        scene.agents().startAll();
-        scene.awaitStatus("flip2", status -> status.problems().isEmpty());
+        WebServers web = new WebServers(fixture.lab());
+        fixture.agents().startAll();
+        fixture.awaitStatus("flip2", status -> status.problems().isEmpty());
         List<String> order = new ArrayList<>(List.of("flip1", "flip"));
-        scene.ask("flip1", "failback"); // Its first check may have come after that of flip.
+        fixture.ask("flip1", "failback"); // Its first check may have come after that of flip.
         web.awaitAnswer("flip1");
 
         for (Trouble trouble : Trouble.values()) {
             web.cause(trouble, order.get(0));
             web.awaitAnswer(order.get(1));
-            scene.awaitProblem("flip2", order.get(0) + " is unfit for ip: " + REASONS.get(trouble));
-            assertThat(scene.ask("flip2", "explain", "ip", Scene.FIRST))
+            fixture.awaitProblem(
+                    "flip2", order.get(0) + " is unfit for ip: " + REASONS.get(trouble));
+            assertThat(fixture.ask("flip2", "explain", "ip", ClusterExtension.FIRST))
                     .contains(REASONS.get(trouble));
-            assertThat(scene.ask(order.get(1), "events"))
+            assertThat(fixture.ask(order.get(1), "events"))
                     .containsSubsequence(
                             order.get(0) + " is unfit for ip: " + REASONS.get(trouble),
                             "before to %1$s, because %1$s is unfit".formatted(order.get(0)),
                             "alive of ip/192.168.0.1 took");
             web.mend(trouble, order.get(0));
-            scene.awaitStatus(
+            fixture.awaitStatus(
                     "flip2",
                     status ->
                             status.problems().stream().allMatch(it -> it.contains("is held back")));
@@ -92,43 +93,43 @@ class HealthTest {
         web.cause(Trouble.KILLED, "flip1");
         web.cause(Trouble.KILLED, "flip");
 
-        scene.assertNothingMovesFor(Duration.ofSeconds(3));
-        scene.awaitProblem("flip2", "flip is unfit");
-        scene.assertNeverOnTwoSince(begun);
-        assertThat(scene.ask("flip", "events"))
+        fixture.assertNothingMovesFor(Duration.ofSeconds(3));
+        fixture.awaitProblem("flip2", "flip is unfit");
+        fixture.assertNeverOnTwoSince(begun);
+        assertThat(fixture.ask("flip", "events"))
                 .containsSubsequence("is held back for 5 s", "is held back for 10 s");
     }
 
     @Test
     void aCrashIsFencedEverybodyIsToldAndTheFailbackWaits() {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         String hook =
-                scene.script(
+                fixture.script(
                         "hook",
                         "#!/bin/sh\necho \"$1 from $FLIP_PREVIOUS_OWNER to $FLIP_OWNER.\"\n",
                         "rwxr-xr-x");
         file.with(
                 "ip", "{'failback': 'manual', 'fence': '%1$s', 'change': '%1$s'}".formatted(hook));
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
 
-        scene.crash("flip1");
-        scene.awaitTable(Scene.FLIP_HAS_BOTH);
-        scene.bootAndStart("flip1");
-        scene.awaitStatus(
+        fixture.crash("flip1");
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        fixture.bootAndStart("flip1");
+        fixture.awaitStatus(
                 "flip1",
                 status -> status.warnings().toString().contains("flip1 waits for the failback"));
-        scene.awaitTable(Scene.FLIP_HAS_BOTH);
-        scene.ask("flip1", "failback");
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        fixture.ask("flip1", "failback");
 
-        scene.awaitTable(Scene.ALL_UP);
-        assertThat(scene.ask("flip", "events"))
+        fixture.awaitTable(ClusterExtension.ALL_UP);
+        assertThat(fixture.ask("flip", "events"))
                 .containsSubsequence(
                         "because flip1 is down",
                         "fence says: flip1",
                         "alive of ip/192.168.0.1",
                         "change says: 192.168.0.1 from flip1 to flip.");
-        assertThat(scene.ask("flip1", "events", "--json"))
+        assertThat(fixture.ask("flip1", "events", "--json"))
                 .containsSubsequence(
                         "the agent starts",
                         "the agent starts",
@@ -137,16 +138,16 @@ class HealthTest {
 
     @Test
     void aDatumWhoseCheckFailsTwiceGoesElsewhere() {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         file.with(
                 "ip",
                 "{'check_interval': 200, 'check': ['/bin/sh', '-c', 'echo gone; [ $FLIP_SERVER = flip ]']}");
 
-        scene.agents().startAll();
+        fixture.agents().startAll();
 
-        scene.awaitProblem("flip2", "is not given to flip1, because it failed there");
-        scene.awaitTable(Scene.FLIP_HAS_BOTH);
-        assertThat(scene.ask("flip1", "events"))
+        fixture.awaitProblem("flip2", "is not given to flip1, because it failed there");
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        assertThat(fixture.ask("flip1", "events"))
                 .containsSubsequence(
                         "gone (exit code 1); it is started again",
                         "gone (exit code 1); another server");
@@ -154,21 +155,21 @@ class HealthTest {
 
     @Test
     void aCheckThatPrintsWithoutEndHasFailed() {
-        scene.documented(Timings.TOLERANT)
+        fixture.documented(Timings.TOLERANT)
                 .with(
                         "ip",
                         "{'health': [{'command': '/usr/bin/yes y', 'timeout': 1000, 'then': 'avoid'}]}");
 
-        scene.agents().startAll();
+        fixture.agents().startAll();
 
-        scene.awaitProblem("flip2", "flip is avoided for ip: command /usr/bin/yes y: no");
+        fixture.awaitProblem("flip2", "flip is avoided for ip: command /usr/bin/yes y: no");
     }
 
     /** The first try of the hung check lasts for longer than this test waits. */
     @Test
     void checksThatHangForkOrPrintWithoutEndHoldUpNothingElse() throws IOException {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
-        Path trouble = scene.agents().folder().resolve("trouble");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
+        Path trouble = fixture.agents().folder().resolve("trouble");
         file.with(
                 "ip",
                 """
@@ -178,19 +179,19 @@ class HealthTest {
                 {'file': '%s', 'exists': false, 'interval': 200}]}
                 """
                         .formatted(trouble));
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
 
-        scene.assertNothingMovesFor(Duration.ofSeconds(3));
+        fixture.assertNothingMovesFor(Duration.ofSeconds(3));
         Files.createFile(trouble);
 
-        scene.awaitProblem("flip2", "flip is unfit for ip: file");
+        fixture.awaitProblem("flip2", "flip is unfit for ip: file");
     }
 
     @Test
     void aPluginHoldsDataAndReleaseCleansUpAfterAKilledAgent() throws IOException {
-        scene.documented(Timings.TOLERANT).driver("plugin/marks").policy("stop");
-        Path folder = scene.agents().folder();
+        fixture.documented(Timings.TOLERANT).driver("plugin/marks").policy("stop");
+        Path folder = fixture.agents().folder();
         Files.writeString(folder.resolve("Marks.java"), MARKS.formatted(folder));
         build(
                 """
@@ -199,22 +200,22 @@ class HealthTest {
                 javac -cp /usr/lib/flip/lib/flip.jar -d build Marks.java
                 jar -cf plugins/marks.jar -C build .
                 """);
-        scene.agents().startAll();
-        Path first = folder.resolve("flip1-" + Scene.FIRST);
-        await().atMost(Scene.TIMEOUT).until(() -> Files.exists(first));
+        fixture.agents().startAll();
+        Path first = folder.resolve("flip1-" + ClusterExtension.FIRST);
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> Files.exists(first));
 
-        scene.agents().agent("flip1").kill();
-        int released = scene.agents().release("flip1");
+        fixture.agents().agent("flip1").kill();
+        int released = fixture.agents().release("flip1");
 
         assertThat(released).isZero();
         assertThat(first).doesNotExist();
-        await().atMost(Scene.TIMEOUT)
-                .until(() -> Files.exists(folder.resolve("flip-" + Scene.FIRST)));
+        await().atMost(ClusterExtension.TIMEOUT)
+                .until(() -> Files.exists(folder.resolve("flip-" + ClusterExtension.FIRST)));
     }
 
     /** Runs commands that were written for an installed flip, in the folder of the agents. */
     private void build(String commands) {
-        Path folder = scene.agents().folder();
+        Path folder = fixture.agents().folder();
         Command.run(
                 "sh",
                 "-ec",
@@ -227,20 +228,23 @@ class HealthTest {
 
     @Test
     void theExamplePluginIsBuiltAsDocumentedAndKeepsDataAway() throws IOException {
-        scene.documented(Timings.TOLERANT).with("ip", "{'health': [{'plugin': 'free_space'}]}");
+        fixture.documented(Timings.TOLERANT).with("ip", "{'health': [{'plugin': 'free_space'}]}");
         build(
                 Files.readString(Repository.root().resolve("docs/reference/plugins.md"))
                         .split("```(sh)?", 3)[1]);
 
-        Daemon fit = scene.agents().start("flip");
-        scene.agents().start("flip2");
-        scene.agents()
+        Daemon fit = fixture.agents().start("flip");
+        fixture.agents().start("flip2");
+        fixture.agents()
                 .startAfter(
                         "flip1", "export FLIP_JAVA_OPTIONS=-Dfree_space.megabytes=999999999999");
 
-        scene.awaitProblem("flip2", "flip1 is unfit for ip: plugin free_space: only");
-        scene.awaitTable(Scene.FLIP_HAS_BOTH);
-        assertThat(fit.awaitLine(Pattern.compile("free_space: 192.168.0.1 is here"), Scene.TIMEOUT))
+        fixture.awaitProblem("flip2", "flip1 is unfit for ip: plugin free_space: only");
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        assertThat(
+                        fit.awaitLine(
+                                Pattern.compile("free_space: 192.168.0.1 is here"),
+                                ClusterExtension.TIMEOUT))
                 .isTrue();
         assertThat(fit.lines())
                 .anyMatch(it -> it.matches("free_space: 192.168.0.1 goes from .* to .flip."));

@@ -1,8 +1,8 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,22 +17,22 @@ class HostNameTest {
     private static final Pattern GONE =
             Pattern.compile("the address on which this agent listens is gone");
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     /** The installer of Debian writes such a line. */
     @Test
     void aServerWhoseNameMeansLoopbackHearsTheOthers() {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         for (String server : file.serverIds()) {
             file.server(server).addProperty("ip", server + ".example.org");
         }
 
         for (String server : file.serverIds()) {
-            String hosts = scene.script(server + ".hosts", hostsOf(server), "rw-r--r--");
-            scene.agents().startAfter(server, "mount --bind " + hosts + " /etc/hosts");
+            String hosts = fixture.script(server + ".hosts", hostsOf(server), "rw-r--r--");
+            fixture.agents().startAfter(server, "mount --bind " + hosts + " /etc/hosts");
         }
 
-        scene.awaitTable(ALL_UP);
+        fixture.awaitTable(ALL_UP);
     }
 
     /**
@@ -40,9 +40,9 @@ class HostNameTest {
      */
     @Test
     void aServerWithANameSendsFromItsAddressWhateverItsRoutesPrefer() {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         file.serverIds().forEach(id -> file.server(id).addProperty("ip", id + ".example.org"));
-        Netns host = scene.host("flip").namespace();
+        Netns host = fixture.host("flip").namespace();
         String second = Hosts.NET + 200;
         host.ip("address", "add", second + "/24", "dev", Host.INTERFACE);
         host.ip("route", "replace", Hosts.NET + "0/24", "dev", Host.INTERFACE, "src", second);
@@ -51,31 +51,31 @@ class HostNameTest {
                 "add table ip t { chain c { type filter hook output priority 0; ip saddr "
                         + second
                         + " drop; }; }");
-        String hosts = scene.script("hosts", hostsOf("none"), "rw-r--r--");
+        String hosts = fixture.script("hosts", hostsOf("none"), "rw-r--r--");
 
         for (String server : file.serverIds()) {
-            scene.agents().startAfter(server, "mount --bind " + hosts + " /etc/hosts");
+            fixture.agents().startAfter(server, "mount --bind " + hosts + " /etc/hosts");
         }
 
-        scene.awaitTable(ALL_UP);
+        fixture.awaitTable(ALL_UP);
         assertThat(host.run("ss", "-Hun").lines()).hasSize(2).noneMatch(it -> it.contains(second));
         ClusterFile next = file.copy(); // Too long for a datagram.
         next.json()
                 .getAsJsonObject("cluster")
                 .getAsJsonObject("config")
                 .addProperty("note", "long ".repeat(2000));
-        String path = scene.script("next.json", next.json().toString(), "rw-------");
-        scene.ask("flip", "apply", path, "--yes");
+        String path = fixture.script("next.json", next.json().toString(), "rw-------");
+        fixture.ask("flip", "apply", path, "--yes");
     }
 
     @Test
     void aServerThatListensOnAllAddressesSendsFromItsOwnOnceItHasThat() {
-        scene.documented(Timings.TOLERANT).json().addProperty("bind", "0.0.0.0");
-        Netns host = scene.host("flip").namespace();
-        String own = scene.host("flip").ip();
+        fixture.documented(Timings.TOLERANT).json().addProperty("bind", "0.0.0.0");
+        Netns host = fixture.host("flip").namespace();
+        String own = fixture.host("flip").ip();
         host.ip("address", "del", own + "/24", "dev", Host.INTERFACE);
         host.ip("address", "add", Hosts.NET + "200/24", "dev", Host.INTERFACE);
-        scene.agents().start("flip");
+        fixture.agents().start("flip");
         await().atMost(TIMEOUT).until(() -> host.run("ss", "-Hun").lines().count() == 2);
 
         host.ip("address", "add", own + "/24", "dev", Host.INTERFACE);
@@ -85,16 +85,16 @@ class HostNameTest {
 
     @Test
     void aServerThatLosesItsAddressSaysSoAndGoesOnWhenItIsBack() {
-        scene.documented(Timings.TOLERANT).policy("stop");
-        scene.agents().startAll();
-        scene.awaitTable(ALL_UP);
-        Host flip1 = scene.host("flip1");
+        fixture.documented(Timings.TOLERANT).policy("stop");
+        fixture.agents().startAll();
+        fixture.awaitTable(ALL_UP);
+        Host flip1 = fixture.host("flip1");
         String own = flip1.ip() + "/24";
 
         flip1.namespace().ip("addr", "del", own, "dev", Host.INTERFACE);
-        scene.awaitTable(FLIP_HAS_BOTH);
-        assertThat(scene.agents().agent("flip1").awaitLine(GONE, TIMEOUT)).isTrue();
-        scene.awaitStatus(
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        assertThat(fixture.agents().agent("flip1").awaitLine(GONE, TIMEOUT)).isTrue();
+        fixture.awaitStatus(
                 "flip1",
                 status ->
                         status.problems()
@@ -102,12 +102,12 @@ class HostNameTest {
                                 .contains(flip1.ip() + ", on which this agent listens, is gone"));
 
         flip1.namespace().ip("addr", "add", own, "dev", Host.INTERFACE);
-        scene.awaitTable(ALL_UP);
+        fixture.awaitTable(ALL_UP);
     }
 
     private String hostsOf(String server) {
         StringJoiner lines = new StringJoiner("\n", "127.0.0.1 localhost\n", "\n");
-        for (Host host : scene.lab().hosts().servers()) {
+        for (Host host : fixture.lab().hosts().servers()) {
             String address = host.name().equals(server) ? "127.0.1.1" : host.ip();
             lines.add(address + " " + host.name() + ".example.org");
         }

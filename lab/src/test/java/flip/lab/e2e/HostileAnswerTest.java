@@ -40,25 +40,26 @@ class HostileAnswerTest {
             }
             """;
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aCertificateThatFillsAnyHeapOnlyFailsTheCheck() {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
-        String check = "[{\"http\": \"https://%s/\"}]".formatted(scene.host("flip2").ip());
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
+        String check = "[{\"http\": \"https://%s/\"}]".formatted(fixture.host("flip2").ip());
         file.system(ClusterFile.SYSTEM).add("health", JsonParser.parseString(check));
         Daemon target =
                 Daemon.start(
-                        scene.host("flip2"),
+                        fixture.host("flip2"),
                         List.of("perl", "-e", TARGET),
                         Map.of(),
-                        scene.agents().folder().resolve("target.log"));
+                        fixture.agents().folder().resolve("target.log"));
 
-        scene.agents().startAll();
+        fixture.agents().startAll();
 
-        assertThat(target.awaitLine(Pattern.compile("answered 12"), Scene.TIMEOUT)).isTrue();
-        scene.awaitProblem("flip2", "flip1 is unfit for ip");
-        assertThat(file.serverIds()).allMatch(id -> scene.agents().agent(id).isRunning());
-        assertThat(scene.agents().diagnostics()).doesNotContain("nearly full");
+        assertThat(target.awaitLine(Pattern.compile("answered 12"), ClusterExtension.TIMEOUT))
+                .isTrue();
+        fixture.awaitProblem("flip2", "flip1 is unfit for ip");
+        assertThat(file.serverIds()).allMatch(id -> fixture.agents().agent(id).isRunning());
+        assertThat(fixture.agents().diagnostics()).doesNotContain("nearly full");
     }
 }

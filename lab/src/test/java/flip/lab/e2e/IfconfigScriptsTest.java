@@ -105,7 +105,7 @@ class IfconfigScriptsTest {
                 """);
 
         assertSilent(run("ip_up.sh", "2001:DB8:0::9/128", "net9"));
-        Ran down = run("ip_down.sh", "10.0.0.9", "net9");
+        CommandResult down = run("ip_down.sh", "10.0.0.9", "net9");
 
         // The kernel would take others of the subnet along, and there is no such interface to
         // prevent that on.
@@ -230,7 +230,7 @@ class IfconfigScriptsTest {
     void anAddressOnAnotherInterfaceIsNotReleased(String address) throws IOException {
         host("FreeBSD", BSD + "sit0: flags=41<UP>\n\tinet6 ::10.0.0.2 prefixlen 96\n");
 
-        Ran ran = run("ip_down.sh", address, "em7");
+        CommandResult ran = run("ip_down.sh", address, "em7");
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(ran.output())
@@ -245,7 +245,7 @@ class IfconfigScriptsTest {
     void aMissingInterfaceIsAnErrorOnUp() throws IOException {
         host("FreeBSD", BSD);
 
-        Ran ran = run("ip_up.sh", "10.0.0.9", "em7");
+        CommandResult ran = run("ip_up.sh", "10.0.0.9", "em7");
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(ran.output())
@@ -263,7 +263,7 @@ class IfconfigScriptsTest {
         host("FreeBSD", BSD);
         Files.createFile(tools.folder().resolve("refuse"));
 
-        Ran ran = run(script, datum, "em0");
+        CommandResult ran = run(script, datum, "em0");
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(ran.output())
@@ -285,7 +285,7 @@ class IfconfigScriptsTest {
     void withNothingToWorkWithTheScriptSaysWhatToInstall() throws IOException {
         tools.fake("ip", "echo \"ip: invalid option -- 'j'\" >&2", "exit 1");
 
-        Ran ran = run("ip_up.sh", "10.0.0.9", "lo");
+        CommandResult ran = run("ip_up.sh", "10.0.0.9", "lo");
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(ran.output())
@@ -317,8 +317,8 @@ class IfconfigScriptsTest {
                         "fi");
     }
 
-    private Ran run(String script, String datum, String device) throws IOException {
-        return Ran.command(
+    private CommandResult run(String script, String datum, String device) throws IOException {
+        return CommandResult.command(
                 Map.of("PATH", tools.folder().toString()),
                 List.of(
                         TwoHosts.script(script).toString(),
@@ -326,7 +326,7 @@ class IfconfigScriptsTest {
                         "{\"interface\":\"%s\"}".formatted(device)));
     }
 
-    private static void assertSilent(Ran ran) {
+    private static void assertSilent(CommandResult ran) {
         assertThat(ran.output()).isEmpty();
         assertThat(ran.exitCode()).isZero();
     }

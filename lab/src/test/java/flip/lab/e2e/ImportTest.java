@@ -22,7 +22,7 @@ class ImportTest {
     private static final List<String> PAIR = List.of("10.8.99.149", "10.8.3.196");
     private static final List<String> HOSTS = List.of("node1", "node2", "arbiter");
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
     @TempDir private Path folder;
 
     private ClusterFile imported(String program, Path file, List<String> addresses)
@@ -40,7 +40,7 @@ class ImportTest {
                 "-o",
                 out.toString());
         ClusterFile written = ClusterFile.of(Files.readString(out));
-        return scene.cluster(HOSTS, addresses, hosts -> written);
+        return fixture.cluster(HOSTS, addresses, hosts -> written);
     }
 
     @Test
@@ -51,7 +51,7 @@ class ImportTest {
                 List.of(ALONE, PREFERRED, PAIR.get(0), PAIR.get(1)));
         HOSTS.forEach(
                 it ->
-                        scene.host(it)
+                        fixture.host(it)
                                 .namespace()
                                 .ip(
                                         "link",
@@ -64,17 +64,17 @@ class ImportTest {
         Host listed = neighbour("listed", 201, "10.8.3.5");
         Host known = neighbour("known", 202, "10.8.3.100");
         Host stranger = neighbour("stranger", 203, "10.8.3.101");
-        scene.host("node2")
+        fixture.host("node2")
                 .namespace()
                 .ip(
                         "neighbour",
                         "add",
                         "10.8.3.100",
                         "lladdr",
-                        Stranger.hardware(known),
+                        RivalHost.hardware(known),
                         "dev",
                         "eth0");
-        scene.agents().startAll();
+        fixture.agents().startAll();
         Map<String, String> home =
                 Map.of(
                         ALONE,
@@ -85,34 +85,36 @@ class ImportTest {
                         "node2",
                         PAIR.get(1),
                         "node2");
-        scene.awaitTable(home);
-        scene.awaitStatus("node1", status -> status.problems().isEmpty());
-        await().atMost(Scene.TIMEOUT)
+        fixture.awaitTable(home);
+        fixture.awaitStatus("node1", status -> status.problems().isEmpty());
+        await().atMost(ClusterExtension.TIMEOUT)
                 .until(() -> knows(known, ALONE, "node1") || knows(listed, ALONE, "node1"));
 
         long crashed = System.nanoTime();
-        scene.crash("node2");
-        scene.awaitTable(Maps.transformValues(home, it -> "node1"));
+        fixture.crash("node2");
+        fixture.awaitTable(Maps.transformValues(home, it -> "node1"));
         assertThat(Duration.ofNanos(System.nanoTime() - crashed))
                 .as("stale, less one interval")
                 .isGreaterThan(Duration.ofMillis(4500));
-        await().atMost(Scene.TIMEOUT)
+        await().atMost(ClusterExtension.TIMEOUT)
                 .until(
                         () ->
                                 knows(listed, PAIR.get(1), "node1")
                                         && knows(known, PAIR.get(1), "node1"));
         assertThat(knows(stranger, PAIR.get(1), "node1")).isFalse();
 
-        scene.bootAndStart("node2");
-        scene.awaitTable(home);
-        assertThat(Duration.ofNanos(System.nanoTime() - scene.agents().agent("node2").startedAt()))
+        fixture.bootAndStart("node2");
+        fixture.awaitTable(home);
+        assertThat(
+                        Duration.ofNanos(
+                                System.nanoTime() - fixture.agents().agent("node2").startedAt()))
                 .as("mature")
                 .isGreaterThan(Duration.ofSeconds(5));
     }
 
     /** A host that takes no notice of gratuitous ARP. */
     private Host neighbour(String name, int number, String address) {
-        Host host = scene.lab().hosts().visitor(name, number);
+        Host host = fixture.lab().hosts().visitor(name, number);
         host.namespace().ip("address", "add", address + "/16", "dev", "eth0");
         host.namespace()
                 .run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/drop_gratuitous_arp");
@@ -123,7 +125,7 @@ class ImportTest {
         return neighbour
                 .namespace()
                 .ip("neighbour", "show", address)
-                .contains(Stranger.hardware(scene.host(owner)));
+                .contains(RivalHost.hardware(fixture.host(owner)));
     }
 
     @Test
@@ -153,19 +155,21 @@ class ImportTest {
         }
         """
                                 .formatted(folder));
-        imported("keepalived", file, List.of(Scene.FIRST)).json().addProperty("mature", 0);
-        scene.segment().secondNetwork(scene.lab().hosts().servers());
-        scene.agents().startAll();
+        imported("keepalived", file, List.of(ClusterExtension.FIRST))
+                .json()
+                .addProperty("mature", 0);
+        fixture.segment().secondNetwork(fixture.lab().hosts().servers());
+        fixture.agents().startAll();
         awaitBothOn("node1");
 
         Path ill = Files.createFile(folder.resolve("node1"));
         awaitBothOn("node2");
         Files.delete(ill);
         awaitBothOn("node1");
-        scene.host("node1").namespace().ip("link", "set", "eth1", "down");
+        fixture.host("node1").namespace().ip("link", "set", "eth1", "down");
         awaitBothOn("node2");
 
-        assertThat(scene.ask("node2", "events"))
+        assertThat(fixture.ask("node2", "events"))
                 .containsSubsequence(
                         "says: demoted",
                         "says: promoted",
@@ -174,7 +178,7 @@ class ImportTest {
     }
 
     private void awaitBothOn(String host) {
-        scene.awaitTable(Map.of(Scene.FIRST, host));
-        scene.awaitStatus(host, status -> status.here("both", "fd00:90::51/64").equals("alive"));
+        fixture.awaitTable(Map.of(ClusterExtension.FIRST, host));
+        fixture.awaitStatus(host, status -> status.here("both", "fd00:90::51/64").equals("alive"));
     }
 }

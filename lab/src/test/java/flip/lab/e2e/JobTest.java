@@ -38,21 +38,21 @@ class JobTest {
         }
         """;
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     private record Write(boolean accepted, long token, String server, int pid, boolean alone) {}
 
     private ClusterFile job(String script) {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
         List.of("alive", "down", "data", "config").forEach(file.system("ip")::remove);
         return file.with(
                 "ip",
                 "{'timeout': 300, 'run': '%s'}"
-                        .formatted(scene.script("job", script, "rwxr-xr-x")));
+                        .formatted(fixture.script("job", script, "rwxr-xr-x")));
     }
 
     private Path out() {
-        return scene.agents().folder().resolve("job.out");
+        return fixture.agents().folder().resolve("job.out");
     }
 
     private List<Write> writes() throws IOException {
@@ -72,7 +72,7 @@ class JobTest {
 
     /** Waits for a hundred writes of a new process on that server, and returns its number. */
     private int awaitWriter(String server, int former) throws IOException {
-        await().atMost(Scene.TIMEOUT)
+        await().atMost(ClusterExtension.TIMEOUT)
                 .until(
                         () ->
                                 Lists.reverse(writes()).stream()
@@ -98,8 +98,8 @@ class JobTest {
     void aJobRunsOnceWhateverFailsAndItsTokenOnlyGrows() throws IOException {
         job(WRITER);
         Files.createFile(out());
-        scene.agents().startAll();
-        Host owner = scene.host("flip1");
+        fixture.agents().startAll();
+        Host owner = fixture.host("flip1");
 
         int first = awaitWriter("flip1", 0);
         Netns.signal(first, Netns.KILL);
@@ -111,15 +111,15 @@ class JobTest {
         failsOverAndBack(
                 () -> {
                     driver.destroyForcibly();
-                    scene.agents().agent("flip1").kill();
+                    fixture.agents().agent("flip1").kill();
                 },
-                () -> scene.agents().start("flip1"));
+                () -> fixture.agents().start("flip1"));
         failsOverAndBack(
-                () -> scene.agents().agent("flip1").signal(Daemon.STOP),
-                () -> scene.agents().agent("flip1").signal(Daemon.CONTINUE));
-        failsOverAndBack(() -> scene.crash("flip1"), () -> scene.bootAndStart("flip1"));
+                () -> fixture.agents().agent("flip1").signal(Daemon.STOP),
+                () -> fixture.agents().agent("flip1").signal(Daemon.CONTINUE));
+        failsOverAndBack(() -> fixture.crash("flip1"), () -> fixture.bootAndStart("flip1"));
         failsOverAndBack(
-                () -> scene.segment().pullCable(owner), () -> scene.segment().plugCable(owner));
+                () -> fixture.segment().pullCable(owner), () -> fixture.segment().plugCable(owner));
         assertThat(writes())
                 .as("without a pause of the host")
                 .allMatch(it -> it.alone() && it.accepted());
@@ -141,7 +141,7 @@ class JobTest {
     }
 
     private void assertThatTheEventsTellEachFault() {
-        assertThat(scene.ask("flip1", "events"))
+        assertThat(fixture.ask("flip1", "events"))
                 .containsSubsequence(
                         "the job ended by signal 9; it is started again",
                         "the agent starts",
@@ -150,7 +150,7 @@ class JobTest {
                         "no lease: too few voters reached",
                         "stop of ip/ip took",
                         "this process paused for");
-        assertThat(scene.ask("flip", "events"))
+        assertThat(fixture.ask("flip", "events"))
                 .containsSubsequence(
                         "flip1 is suspected: no round trip",
                         "before to flip1, because flip1 is down",
@@ -166,7 +166,8 @@ class JobTest {
         Command.run("flock", out().toString(), "-c", "kill -STOP " + Joiner.on(' ').join(all));
         awaitWriter("flip", 0);
         Netns.signal(job, Daemon.CONTINUE);
-        await().atMost(Scene.TIMEOUT).until(() -> writes().stream().anyMatch(it -> !it.accepted()));
+        await().atMost(ClusterExtension.TIMEOUT)
+                .until(() -> writes().stream().anyMatch(it -> !it.accepted()));
         all.forEach(it -> Netns.signal(it, Daemon.CONTINUE));
         awaitWriter("flip1", job);
     }
@@ -176,19 +177,19 @@ class JobTest {
         ClusterFile file = job(WRITER).with("ip", "{'timeout': 5000}");
         file.json().addProperty("guard", 4000);
         Files.createFile(out());
-        scene.agents().startAll();
+        fixture.agents().startAll();
         int job = awaitWriter("flip1", 0);
         file.json().addProperty("guard", 400);
         file.json().addProperty("version", 2);
-        scene.agents().reload("flip1", file);
+        fixture.agents().reload("flip1", file);
         for (String server : List.of("flip", "flip1", "flip2")) {
-            scene.awaitStatus(server, status -> status.configurationVersion() == 2);
+            fixture.awaitStatus(server, status -> status.configurationVersion() == 2);
         }
         // Until then the others wait for the leases that they granted with the former guard.
-        scene.assertNothingMovesFor(Duration.ofSeconds(5));
+        fixture.assertNothingMovesFor(Duration.ofSeconds(5));
         assertThat(awaitWriter("flip1", 0)).isEqualTo(job);
 
-        scene.agents().agent("flip1").signal(Daemon.STOP);
+        fixture.agents().agent("flip1").signal(Daemon.STOP);
 
         awaitWriter("flip", 0);
         assertThat(writes()).allMatch(Write::alone);
@@ -199,17 +200,17 @@ class JobTest {
         job("#!/bin/sh\n[ $FLIP_SERVER = flip ] && exec sleep 600\nsetsid env -i sleep 600 &\necho no database; exit 3\n")
                 .with("ip", "{'retries': 2, 'retry_delay': 200}");
 
-        scene.agents().startAll();
+        fixture.agents().startAll();
 
-        scene.awaitProblem("flip2", "is not given to flip1");
-        scene.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
-        assertThat(scene.ask("flip1", "events"))
+        fixture.awaitProblem("flip2", "is not given to flip1");
+        fixture.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
+        assertThat(fixture.ask("flip1", "events"))
                 .containsSubsequence(
                         "exit code 3, and last said: no database; it is started again",
                         "it is started again",
                         "another server is asked")
                 .containsOnlyOnce("before to flip1");
-        assertThat(scene.host("flip1").namespace().processes())
+        assertThat(fixture.host("flip1").namespace().processes())
                 .noneMatch(
                         pid ->
                                 ProcessHandle.of(pid)
@@ -224,31 +225,31 @@ class JobTest {
                 job("#!/bin/sh\nexec sleep 600\n")
                         .with("ip", "{'run': 'job', 'retries': 1, 'retry_delay': 100}");
         ClusterFile withScript = file.copy();
-        withScript.json().addProperty("scripts_dir", scene.agents().folder().toString());
+        withScript.json().addProperty("scripts_dir", fixture.agents().folder().toString());
 
-        scene.agents().start("flip", "flip", withScript);
-        List.of("flip1", "flip2").forEach(scene.agents()::start);
+        fixture.agents().start("flip", "flip", withScript);
+        List.of("flip1", "flip2").forEach(fixture.agents()::start);
 
-        scene.awaitProblem("flip1", "there is no script \"job\"");
-        scene.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
+        fixture.awaitProblem("flip1", "there is no script \"job\"");
+        fixture.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
     }
 
     @Test
     void aFinishedJobIsToldAndAReloadWithAMissingProgramIsRefused() {
         ClusterFile file = job("#!/bin/sh\n").with("ip", "{'restart': 'on-failure'}");
-        scene.agents().startAll();
+        fixture.agents().startAll();
         assertThat(
-                        scene.agents()
+                        fixture.agents()
                                 .agent("flip1")
                                 .awaitLine(
                                         Pattern.compile(
                                                 "is not started again: the job ended with exit code 0"),
-                                        Scene.TIMEOUT))
+                                        ClusterExtension.TIMEOUT))
                 .isTrue();
 
         file.with("ip", "{'run': '/nosuch x'}").json().addProperty("version", 2);
-        scene.agents().reload("flip1", file);
+        fixture.agents().reload("flip1", file);
 
-        scene.awaitProblem("flip1", "nothing changes: there is no script /nosuch");
+        fixture.awaitProblem("flip1", "nothing changes: there is no script /nosuch");
     }
 }

@@ -30,7 +30,7 @@ class KeeperTest {
             echo ended by $(kill -l $?)
             """;
 
-    @AutoClose private final DriverScene scene = new DriverScene();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
 
     @Test
     void aProcessThatGotTheIdOfAnEndedJobIsNotKilledWithItsOrphans() {
@@ -72,7 +72,7 @@ class KeeperTest {
     private String run(String commands, String... wrapper) {
         List<String> command = new ArrayList<>(List.of(wrapper));
         String keeper = TwoHosts.script("lib") + "/keeper.pl";
-        command.addAll(List.of("sh", "-c", commands, keeper, scene.folder().toString()));
-        return scene.host().namespace().run(command.toArray(String[]::new));
+        command.addAll(List.of("sh", "-c", commands, keeper, fixture.folder().toString()));
+        return fixture.host().namespace().run(command.toArray(String[]::new));
     }
 }

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ADDRESS;
-import static flip.lab.e2e.DriverScene.GUARDED;
+import static flip.lab.e2e.DriverFixture.ADDRESS;
+import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,36 +25,36 @@ class KernelLeaseTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
 
-    @AutoClose private final DriverScene scene = new DriverScene();
-    private final Path folder = scene.folder();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    private final Path folder = fixture.folder();
 
     @Test
     void aKernelLeaseIsRenewedWithoutAGapAndLeavesNothingBehind() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LEASE);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
         long from = System.nanoTime();
 
         for (int renewal = 0; renewal < 20; renewal++) {
             unused = driver.renew("ip", LEASE);
-            scene.lab().timeline().staysAsItIs(LEASE.dividedBy(8));
+            fixture.lab().timeline().staysAsItIs(LEASE.dividedBy(8));
         }
 
         // Longer than a lease: without the renewals there would have been none for most of it.
-        assertThat(scene.lab().answers().longestSilence(ADDRESS, from, System.nanoTime()))
+        assertThat(fixture.lab().answers().longestSilence(ADDRESS, from, System.nanoTime()))
                 .isLessThan(LEASE.dividedBy(2));
         assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
         assertThat(driver.ask("clock")).startsWith("ok ");
-        assertThat(scene.rules()).doesNotContain("_leases");
+        assertThat(fixture.rules()).doesNotContain("_leases");
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
-        assertThat(scene.rules()).isEmpty();
+        assertThat(fixture.rules()).isEmpty();
     }
 
     @Test
     void anAliveForWhichTheLeaseIsTooShortHasNotFailedButFoundNone() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         double shows = Double.parseDouble(driver.ask("clock").substring("ok ".length()));
         driver.say("renew ip %.3f".formatted(shows + 15), "7 " + ALIVE);
 
@@ -63,14 +63,14 @@ class KernelLeaseTest {
             answer = driver.next();
         }
         assertThat(answer).startsWith("7 unleased the lease ").endsWith(" has ended");
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
     }
 
     @Test
     void aKernelLeaseNeedsADriverLeaseAndAReachableInterface() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
 
         assertThat(driver.ask(ALIVE)).isEqualTo("failed kernel_lease of ip: renew its lease first");
         long unused = driver.renew("ip", LONG);
@@ -83,7 +83,7 @@ class KernelLeaseTest {
                                 + " choose another");
 
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
     }
 
     /**
@@ -93,9 +93,9 @@ class KernelLeaseTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anInterfaceIsGuardedUnderAnotherName(boolean renamedMeanwhile) {
-        Netns host = scene.host().namespace();
+        Netns host = fixture.host().namespace();
         host.ip("link", "property", "add", "dev", Host.INTERFACE, "altname", "front0");
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         String config = GUARDED.replace(Host.INTERFACE, "front0");
         assertThat(driver.ask("alive ip " + ADDRESS + " " + config)).isEqualTo("ok");
@@ -105,40 +105,40 @@ class KernelLeaseTest {
             host.ip("link", "set", "front1", "up");
             unused = driver.renew("ip", LONG);
         }
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
 
         unused = killedUnderALease(driver);
     }
 
     /** Kills the driver, and waits until the kernel has ended its lease. Returns when that was. */
-    private long killedUnderALease(SpokenDriver driver) {
+    private long killedUnderALease(DriverSession driver) {
         long end = driver.renew("ip", LEASE);
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
         assertThat(driver.exitCode()).isNotZero();
-        scene.assertNobodyIsServedAfter(end);
+        fixture.assertNobodyIsServedAfter(end);
         return end;
     }
 
     @Test
     void aDriverThatIsKilledServesNobodyLongerThanItsLease() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
 
         long end = killedUnderALease(driver);
 
-        assertThat(scene.lab().answers().between(ADDRESS, end - LEASE.toNanos() / 4, end))
+        assertThat(fixture.lab().answers().between(ADDRESS, end - LEASE.toNanos() / 4, end))
                 .as("answers until shortly before the end")
                 .isNotEmpty();
-        assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
+        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
 
-        SpokenDriver next = scene.driver();
-        assertThat(scene.addresses()).isEmpty();
+        DriverSession next = fixture.driver();
+        assertThat(fixture.addresses()).isEmpty();
         next.hangUp();
         assertThat(next.exitCode()).isZero();
-        assertThat(scene.rules()).isEmpty();
+        assertThat(fixture.rules()).isEmpty();
     }
 
     /**
@@ -149,32 +149,32 @@ class KernelLeaseTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aRenewalThatStoodStillOnItsWayComesIntoForceNowhere(int transaction) throws IOException {
-        SpokenDriver driver = stopsBefore(transaction, "");
+        DriverSession driver = stopsBefore(transaction, "");
 
         long end = standsStillUntilTheLeaseIsOver(driver);
         driver.signal(Daemon.CONTINUE);
 
         assertThat(driver.exitCode()).isNotZero();
-        scene.assertNobodyIsServedAfter(end);
-        assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
+        fixture.assertNobodyIsServedAfter(end);
+        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
     }
 
     @Test
     void withoutTheLookAtTheClockItWouldComeIntoForce() throws IOException {
-        SpokenDriver driver = stopsBefore(1, "*Flip::Clock::now = sub { $at };");
+        DriverSession driver = stopsBefore(1, "*Flip::Clock::now = sub { $at };");
 
         long end = standsStillUntilTheLeaseIsOver(driver);
         driver.signal(Daemon.CONTINUE);
 
-        assertThat(scene.lab().answers().awaitFrom(ADDRESS, "one", end, SpokenDriver.TIMEOUT))
+        assertThat(fixture.lab().answers().awaitFrom(ADDRESS, "one", end, DriverSession.TIMEOUT))
                 .as("an answer after the end of the lease")
                 .isPresent();
     }
 
     /** A driver that stops itself in the next renewal once the file "stop" is there. */
-    private SpokenDriver stopsBefore(int transaction, String onStop) {
+    private DriverSession stopsBefore(int transaction, String onStop) {
         Map<String, String> environment =
-                scene.changed(
+                fixture.changed(
                         "my $folder = '%s'; my $count = 0;".formatted(folder),
                         "my $was = \\&Flip::Nftables::transact;",
                         "*Flip::Nftables::transact = sub {",
@@ -190,48 +190,48 @@ class KernelLeaseTest {
                         "    kill KILL => $$ if -e \"$folder/stop\";",
                         "    return $remove->(@_);",
                         "};");
-        SpokenDriver driver = scene.start(environment);
+        DriverSession driver = fixture.start(environment);
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
         return driver;
     }
 
-    private long standsStillUntilTheLeaseIsOver(SpokenDriver driver) throws IOException {
+    private long standsStillUntilTheLeaseIsOver(DriverSession driver) throws IOException {
         long unused = driver.renew("ip", LEASE);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
         Files.createFile(folder.resolve("stop"));
         long end = driver.renew("ip", LEASE);
-        await().atMost(SpokenDriver.TIMEOUT).until(driver::isStopped);
-        await().atMost(SpokenDriver.TIMEOUT)
-                .until(() -> System.nanoTime() > end + DriverScene.TOLERANCE.toNanos());
+        await().atMost(DriverSession.TIMEOUT).until(driver::isStopped);
+        await().atMost(DriverSession.TIMEOUT)
+                .until(() -> System.nanoTime() > end + DriverFixture.TOLERANCE.toNanos());
         return end;
     }
 
     @Test
     void aLeaseThatIsOverIsNotHeldUpByAnotherSystemsLease() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long end = driver.renew("ip", LEASE);
         long unused = driver.renew("other", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         assertThat(driver.ask("alive other 192.168.0.2 " + GUARDED)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
 
         driver.signal(Daemon.STOP);
 
-        scene.assertNobodyIsServedAfter(end);
+        fixture.assertNobodyIsServedAfter(end);
         driver.signal(Daemon.CONTINUE);
         assertThat(driver.next()).isEqualTo("released ip");
-        assertThat(scene.addresses()).containsExactly("192.168.0.2/32");
+        assertThat(fixture.addresses()).containsExactly("192.168.0.2/32");
     }
 
     @Test
     void theRenewalOfAnotherSystemDoesNotLengthenALease() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         unused = driver.renew("other", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         assertThat(driver.ask("alive other 192.168.0.2 " + GUARDED)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
 
         long end = driver.renew("ip", LEASE);
         assertThat(driver.ask("clock")).startsWith("ok ");
@@ -239,7 +239,7 @@ class KernelLeaseTest {
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
 
-        scene.assertNobodyIsServedAfter(end);
+        fixture.assertNobodyIsServedAfter(end);
     }
 
     @ParameterizedTest
@@ -252,30 +252,30 @@ class KernelLeaseTest {
                 "saved=$(nft --terse list ruleset); nft flush ruleset; echo \"$saved\" | nft -f -"
             })
     void rulesThatSomebodyChangedAreThereAgainWithTheNextRenewal(String change) {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.host()
+        fixture.host()
                 .namespace()
                 .run("sh", "-ec", "table=$(nft list tables | grep -o 'netdev .*'); " + change);
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
 
         long end = driver.renew("ip", LEASE);
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
 
-        scene.assertNobodyIsServedAfter(end);
-        assertThat(scene.driver().ask("clock")).startsWith("ok ");
-        assertThat(scene.addresses()).as("after the start of the next driver").isEmpty();
+        fixture.assertNobodyIsServedAfter(end);
+        assertThat(fixture.driver().ask("clock")).startsWith("ok ");
+        assertThat(fixture.addresses()).as("after the start of the next driver").isEmpty();
     }
 
     /** After a refusal the driver makes its tables anew, and the kernel refuses to fill those. */
     @Test
     void aKernelWithoutMemoryForARenewalStillEndsTheLease() throws IOException {
         Path full = folder.resolve("full");
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my $was = \\&Flip::Nftables::transact;",
                                 "*Flip::Nftables::transact = sub {",
                                 "    return -e '%s' ? Errno::ENOMEM() : $was->(@_);"
@@ -284,7 +284,7 @@ class KernelLeaseTest {
         assertThat(driver.next()).startsWith("hello 1 ");
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
         long end = driver.renew("ip", LEASE);
         assertThat(driver.ask("clock")).startsWith("ok ");
 
@@ -293,47 +293,47 @@ class KernelLeaseTest {
         assertThat(driver.next()).startsWith("refused renew ip no kernel lease: ");
         driver.signal(Netns.KILL);
 
-        scene.assertNobodyIsServedAfter(end);
+        fixture.assertNobodyIsServedAfter(end);
     }
 
     @Test
     void aChangeOfOtherTablesDoesNotMakeTheRulesAnew() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         String[] list = {"sh", "-c", "nft --handle list ruleset | grep '_leases.*handle'"};
-        String before = scene.host().namespace().run(list);
+        String before = fixture.host().namespace().run(list);
 
-        scene.host()
+        fixture.host()
                 .namespace()
                 .run("nft", "add table netdev t; add chain netdev t c; add rule netdev t c drop");
         unused = driver.renew("ip", LONG);
         assertThat(driver.ask("clock")).startsWith("ok ");
 
-        assertThat(scene.host().namespace().run(list)).isEqualTo(before);
+        assertThat(fixture.host().namespace().run(list)).isEqualTo(before);
     }
 
     @Test
     void aReleaseAfterAFlushLeavesTheOtherAddressesGuarded() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         assertThat(driver.ask("alive ip 192.168.0.2 " + GUARDED)).isEqualTo("ok");
-        scene.host().namespace().run("nft", "flush", "ruleset");
+        fixture.host().namespace().run("nft", "flush", "ruleset");
 
         assertThat(driver.ask("down ip 192.168.0.2 " + GUARDED)).isEqualTo("ok");
 
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
         unused = killedUnderALease(driver);
     }
 
     @Test
     void twoDriversOnOneHostLeaveEachOtherAlone() {
-        SpokenDriver one = scene.driver();
-        SpokenDriver other =
-                SpokenDriver.start(scene.host(), folder.resolve("other.lock"), Map.of());
+        DriverSession one = fixture.driver();
+        DriverSession other =
+                DriverSession.start(fixture.host(), folder.resolve("other.lock"), Map.of());
         assertThat(other.next()).startsWith("hello 1 ");
-        for (SpokenDriver each : List.of(one, other)) {
+        for (DriverSession each : List.of(one, other)) {
             long unused = each.renew("ip", LONG);
         }
         assertThat(one.ask(ALIVE)).isEqualTo("ok");
@@ -342,26 +342,26 @@ class KernelLeaseTest {
         other.hangUp();
         assertThat(other.exitCode()).isZero();
 
-        assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
-        scene.awaitAnswer();
+        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
+        fixture.awaitAnswer();
         one.hangUp();
         assertThat(one.exitCode()).isZero();
-        assertThat(scene.rules()).isEmpty();
+        assertThat(fixture.rules()).isEmpty();
     }
 
     @Test
     void anNftThatHangsAtTheStartLeavesNoAddressUnprotected() throws IOException {
-        Map<String, String> environment = scene.withNftThatMayHang();
+        Map<String, String> environment = fixture.withNftThatMayHang();
         Path hang = Files.createFile(folder.resolve("hang"));
 
-        SpokenDriver driver = scene.start(environment);
+        DriverSession driver = fixture.start(environment);
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).startsWith("failed no kernel lease: ");
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
         Files.delete(hang);
         // On a machine that is busy the one that was killed is not gone at once.
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> driver.ask(ALIVE).equals("ok"));
-        scene.awaitAnswer();
+        await().atMost(DriverSession.TIMEOUT).until(() -> driver.ask(ALIVE).equals("ok"));
+        fixture.awaitAnswer();
     }
 }

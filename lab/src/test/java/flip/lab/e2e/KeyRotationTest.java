@@ -23,50 +23,51 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class KeyRotationTest {
     private static final String FIRST_KEY = "the key of the laboratory";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void nothingMovesWhilePacketsAreLostAndNobodyIsCutOff() throws IOException {
-        scene.allUp(
+        fixture.allUp(
                 new Timings(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofMillis(750)));
         long begun = System.nanoTime();
-        scene.segment().lose(10);
+        fixture.segment().lose(10);
 
-        String added = next(scene.ask("flip", "key", "add"));
-        String former = next(scene.ask("flip1", "key", "use", added));
-        assertThat(scene.refused("flip", "key", "remove", added)).contains("is in use");
-        scene.ask("flip2", "key", "remove", former);
+        String added = next(fixture.ask("flip", "key", "add"));
+        String former = next(fixture.ask("flip1", "key", "use", added));
+        assertThat(fixture.refused("flip", "key", "remove", added)).contains("is in use");
+        fixture.ask("flip2", "key", "remove", former);
 
-        scene.segment().lose(0);
-        assertThat(scene.ask("flip", "key", "list")).contains(added).doesNotContain(former);
+        fixture.segment().lose(0);
+        assertThat(fixture.ask("flip", "key", "list")).contains(added).doesNotContain(former);
         assertOnlyInDataDir();
 
-        scene.crash("flip2");
+        fixture.crash("flip2");
         Command.Result late =
-                Command.attempt("", Scene.TIMEOUT, scene.command("flip", "key", "add"));
+                Command.attempt(
+                        "", ClusterExtension.TIMEOUT, fixture.command("flip", "key", "add"));
         assertThat(late.output()).contains("flip2 does not answer");
         String third = next(late.output());
-        assertThat(scene.refused("flip", "key", "use", third))
+        assertThat(fixture.refused("flip", "key", "use", third))
                 .contains("1 of 3 servers would be cut off: flip2 does not answer");
-        scene.ask("flip", "key", "use", third, "--without", "flip2");
+        fixture.ask("flip", "key", "use", third, "--without", "flip2");
 
         Files.write(keys("flip2"), Files.readAllBytes(keys("flip")));
-        scene.bootAndStart("flip2");
-        scene.awaitAllUp();
-        assertThat(scene.lab().timeline().since(begun))
-                .noneMatch(it -> Scene.ALL_UP.containsKey(it.address()));
+        fixture.bootAndStart("flip2");
+        fixture.awaitAllUp();
+        assertThat(fixture.lab().timeline().since(begun))
+                .noneMatch(it -> ClusterExtension.ALL_UP.containsKey(it.address()));
     }
 
     /** Without that file, a restart would bring a retired key of flip.json back. */
     @Test
     void deletedKeysAreStoredAgainWithTheNextView() throws IOException {
-        scene.allUp(Timings.TOLERANT);
-        scene.ask("flip", "key", "add");
+        fixture.allUp(Timings.TOLERANT);
+        fixture.ask("flip", "key", "add");
         Files.delete(keys("flip1"));
 
-        scene.ask("flip", "drain", "flip2");
+        fixture.ask("flip", "drain", "flip2");
 
-        await().atMost(Scene.TIMEOUT).until(() -> Files.exists(keys("flip1")));
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> Files.exists(keys("flip1")));
         assertThat(keys("flip1")).hasSameTextualContentAs(keys("flip"));
     }
 
@@ -78,7 +79,7 @@ class KeyRotationTest {
     }
 
     private Path keys(String host) {
-        return scene.agents().dataDir(host).resolve("keys");
+        return fixture.agents().dataDir(host).resolve("keys");
     }
 
     private void assertOnlyInDataDir() throws IOException {
@@ -88,18 +89,18 @@ class KeyRotationTest {
             assertThat(keys(host)).hasContent(stored);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keys(host))))
                     .isEqualTo("rw-------");
-            Path dump = scene.agents().folder().resolve(host + ".dump");
-            scene.ask(host, "debug", "dump", "-o", dump.toString());
+            Path dump = fixture.agents().folder().resolve(host + ".dump");
+            fixture.ask(host, "debug", "dump", "-o", dump.toString());
             try (InputStream steps = new GZIPInputStream(Files.newInputStream(dump))) {
                 assertThat(
                                 List.of(
                                         new String(
                                                 steps.readAllBytes(), StandardCharsets.ISO_8859_1),
                                         Files.readString(
-                                                scene.agents().dataDir(host).resolve("promise"),
+                                                fixture.agents().dataDir(host).resolve("promise"),
                                                 StandardCharsets.ISO_8859_1),
-                                        scene.ask(host, "config", "--json"),
-                                        scene.agents().agent(host).lines().toString()))
+                                        fixture.ask(host, "config", "--json"),
+                                        fixture.agents().agent(host).lines().toString()))
                         .noneMatch(text -> text.contains(secret) || text.contains(FIRST_KEY));
             }
         }

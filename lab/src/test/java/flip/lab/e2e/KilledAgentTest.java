@@ -1,9 +1,9 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.regex.Pattern;
@@ -19,32 +19,32 @@ class KilledAgentTest {
     private static final int KILLS = 2;
     private static final Pattern WILL_IS_OUT = Pattern.compile("ip_driver has the last will");
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theSuccessorAnswersLongBeforeTheLeaseWouldHaveEnded() {
-        scene.documented(Timings.TOLERANT).policy("stop").driver("ip_driver");
-        scene.agents().startAll();
-        scene.awaitAllUp();
-        scene.disableLeaseExpiry();
+        fixture.documented(Timings.TOLERANT).policy("stop").driver("ip_driver");
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        fixture.disableLeaseExpiry();
         long begun = System.nanoTime();
 
         for (int kill = 0; kill < KILLS; kill++) {
             awaitAllUp();
-            scene.agents().agent("flip1").kill();
-            scene.awaitTable(FLIP_HAS_BOTH);
-            scene.awaitAnswer(FIRST, "flip");
-            scene.agents().start("flip1");
+            fixture.agents().agent("flip1").kill();
+            fixture.awaitTable(FLIP_HAS_BOTH);
+            fixture.awaitAnswer(FIRST, "flip");
+            fixture.agents().start("flip1");
         }
 
         awaitAllUp();
-        scene.assertNeverOnTwoSince(begun);
+        fixture.assertNeverOnTwoSince(begun);
     }
 
     private void awaitAllUp() {
-        scene.awaitAllUp();
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
-        assertThat(scene.agents().agent("flip1").awaitLine(WILL_IS_OUT, TIMEOUT)).isTrue();
+        fixture.awaitAllUp();
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
+        assertThat(fixture.agents().agent("flip1").awaitLine(WILL_IS_OUT, TIMEOUT)).isTrue();
     }
 }

@@ -149,10 +149,10 @@ class LaboratoryTest {
 
     @Test
     void theNextRunRemovesNamespacesOfAKilledOne() {
-        Owner nobody = new Owner(ProcessHandle.current().pid(), 1);
+        NamespaceOwner nobody = new NamespaceOwner(ProcessHandle.current().pid(), 1);
         Netns left = Netns.create(nobody.newPrefix() + "-left");
 
-        Owner.removeLeftovers();
+        NamespaceOwner.removeLeftovers();
 
         assertThat(Netns.all()).doesNotContain(left).contains(lab.host("one").namespace());
     }

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ADDRESS;
-import static flip.lab.e2e.DriverScene.ON_ETH0;
+import static flip.lab.e2e.DriverFixture.ADDRESS;
+import static flip.lab.e2e.DriverFixture.ON_ETH0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -23,27 +23,28 @@ class LastWillTest {
 
     private static final String SECOND = "7365636F6E64";
 
-    @AutoClose private final DriverScene scene = new DriverScene();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
 
     @AutoClose
-    private final Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.lab().hosts().client());
+    private final Sniffer sniffer =
+            Sniffer.on(fixture.lab().hosts(), fixture.lab().hosts().client());
 
     @Test
     void theLastWillIsSentAFewTimesWhenAllIsReleased() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
         // Who cannot be sent to is no reason not to tell the others.
         assertThat(driver.ask(will(SECOND) + " fe80::1%eth0 2200 00")).isEqualTo("ok");
         assertThat(driver.ask("will nowhere 1 00")).startsWith("failed ");
         assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
-        scene.awaitHeld(ADDRESS, true);
+        fixture.awaitHeld(ADDRESS, true);
 
         driver.hangUp();
 
         for (int time = 0; time < TIMES; time++) {
-            Sniffer.Frame frame = nextWill(SpokenDriver.TIMEOUT).orElseThrow();
+            Sniffer.Frame frame = nextWill(DriverSession.TIMEOUT).orElseThrow();
             assertThat(new String(frame.payload(), StandardCharsets.US_ASCII)).isEqualTo("second");
-            assertThat(scene.addresses()).isEmpty();
+            assertThat(fixture.addresses()).isEmpty();
         }
         assertThat(nextWill(A_WHILE)).isEmpty();
         assertThat(driver.exitCode()).isZero();
@@ -51,7 +52,7 @@ class LastWillTest {
 
     @Test
     void aLastWillIsNotSentAfterItWasTakenBack() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
         assertThat(driver.ask("nowill")).isEqualTo("ok");
         assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
@@ -60,14 +61,14 @@ class LastWillTest {
 
         assertThat(driver.exitCode()).isZero();
         assertThat(nextWill(A_WHILE)).isEmpty();
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
     }
 
     @Test
     void noLastWillIsSentWhenAReleaseFailed() {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "*Flip::Addresses::delete_all = sub { shift; map { 1 } @_ };"));
         assertThat(driver.next()).startsWith("hello 1 will ");
         long unused = driver.renew("ip", LEASE);
@@ -84,12 +85,12 @@ class LastWillTest {
 
         assertThat(driver.exitCode()).isEqualTo(1);
         assertThat(nextWill(A_WHILE)).isEmpty();
-        assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
+        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
     }
 
     @Test
     void noLastWillIsSentWhileAFailedAliveMayHaveLeftSomething() {
-        SpokenDriver driver =
+        DriverSession driver =
                 withAnAliveThatFailed(
                         "*Flip::Addresses::delete_all = sub { shift; map { 1 } @_ };");
 
@@ -97,26 +98,26 @@ class LastWillTest {
 
         assertThat(driver.exitCode()).isEqualTo(1);
         assertThat(nextWill(A_WHILE)).isEmpty();
-        assertThat(scene.addresses()).containsExactly(ADDRESS + "/32");
+        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
     }
 
     @Test
     void theRestOfAFailedAliveIsReleasedBeforeTheLastWillIsSent() {
-        SpokenDriver driver = withAnAliveThatFailed("");
-        scene.awaitHeld(ADDRESS, true);
+        DriverSession driver = withAnAliveThatFailed("");
+        fixture.awaitHeld(ADDRESS, true);
 
         driver.hangUp();
 
-        assertThat(nextWill(SpokenDriver.TIMEOUT)).isPresent();
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(nextWill(DriverSession.TIMEOUT)).isPresent();
+        assertThat(fixture.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();
     }
 
     /** Its alive does what it should, and then this, and fails; it has a will. */
-    private SpokenDriver withAnAliveThatFailed(String then) {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+    private DriverSession withAnAliveThatFailed(String then) {
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my $take = \\&Flip::Addresses::take;",
                                 "*Flip::Addresses::take = sub {",
                                 "    $take->(@_);",
@@ -132,7 +133,7 @@ class LastWillTest {
 
     @Test
     void theLastWillIsSentWhenTheLastLeaseHasEnded() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
         long unused = driver.renew("ip", LEASE);
         long later = System.nanoTime() + 2 * LEASE.toNanos();
@@ -143,17 +144,17 @@ class LastWillTest {
         assertThat(driver.next()).isEqualTo("released ip");
         assertThat(driver.next()).isEqualTo("released other");
 
-        assertThat(nextWill(SpokenDriver.TIMEOUT).orElseThrow().at())
+        assertThat(nextWill(DriverSession.TIMEOUT).orElseThrow().at())
                 .isGreaterThan(later - 1_000_000);
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();
     }
 
     @Test
     void anAgentThatSpeaksAfterItsLeaseEndedKeepsItsDriver() {
-        SpokenDriver driver =
-                scene.start(
-                        scene.changed(
+        DriverSession driver =
+                fixture.start(
+                        fixture.changed(
                                 "my $new = \\&Flip::Driver::new;",
                                 "*Flip::Driver::new = sub {",
                                 "    my $self = $new->(@_);",
@@ -165,7 +166,7 @@ class LastWillTest {
         long unused = driver.renew("ip", LEASE);
         assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
         assertThat(driver.next()).isEqualTo("released ip");
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
 
         assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
         assertThat(driver.ask("nowill")).isEqualTo("ok");
@@ -175,19 +176,19 @@ class LastWillTest {
 
         assertThat(driver.exitCode()).isZero();
         assertThat(nextWill(A_WHILE)).isEmpty();
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
     }
 
     private String will(String hex) {
         return "will %s %d %s 127.0.0.1 %d 00 fd00:90::fe %d 00"
-                .formatted(scene.lab().hosts().client().ip(), PORT, hex, PORT, PORT);
+                .formatted(fixture.lab().hosts().client().ip(), PORT, hex, PORT, PORT);
     }
 
     private Optional<Sniffer.Frame> nextWill(Duration timeout) {
         return sniffer.await(
                 frame ->
                         frame.targetPort() == PORT
-                                && frame.target().equals(scene.lab().hosts().client().ip()),
+                                && frame.target().equals(fixture.lab().hosts().client().ip()),
                 timeout);
     }
 }

@@ -70,7 +70,7 @@ class LauncherTest {
     /** Java would else start programs of the current folder, which may be another user's. */
     @Test
     void javaGetsAPathWhereTheEnvironmentHasNone() throws Exception {
-        Ran ran = launchWithJavaThatRuns("tr '\\0' '\\n' </proc/$$/environ");
+        CommandResult ran = launchWithJavaThatRuns("tr '\\0' '\\n' </proc/$$/environ");
 
         assertThat(ran.output().lines()).anyMatch(line -> line.startsWith("PATH=/"));
     }
@@ -78,7 +78,7 @@ class LauncherTest {
     @ParameterizedTest
     @ValueSource(strings = {"-XX:MaxHeapSiz=64m", "-Xmz64m", "Xmx64m"})
     void aMisspeltJavaOptionIsRefusedByName(String option) throws Exception {
-        Ran ran = version(option);
+        CommandResult ran = version(option);
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(folder.resolve("errors")).content().contains(option.replace("-XX:", ""));
@@ -86,7 +86,7 @@ class LauncherTest {
 
     @Test
     void javaHasNoWarningForTheOptionsOfTheLauncher() throws Exception {
-        Ran ran = version("");
+        CommandResult ran = version("");
 
         assertThat(ran.output()).startsWith("flip ");
         assertThat(folder.resolve("errors")).content().isEmpty();
@@ -94,7 +94,7 @@ class LauncherTest {
 
     @Test
     void warningsOfJavaStayOutOfStandardOutput() throws Exception {
-        Ran ran = version("-Xmn200m"); // More than the heap.
+        CommandResult ran = version("-Xmn200m"); // More than the heap.
 
         assertThat(folder.resolve("errors")).content().contains("[warning]");
         assertThat(ran.output()).startsWith("flip ").hasLineCount(1);
@@ -162,8 +162,8 @@ class LauncherTest {
     }
 
     /** Runs the real Java. Its standard error goes to the file "errors". */
-    private Ran version(String javaOptions) throws Exception {
-        return Ran.command(
+    private CommandResult version(String javaOptions) throws Exception {
+        return CommandResult.command(
                 Map.of(
                         "JAVA_HOME",
                         System.getProperty("java.home"),
@@ -177,10 +177,10 @@ class LauncherTest {
                         folder.toString()));
     }
 
-    private Ran launchWithJavaThatRuns(String shell) throws Exception {
+    private CommandResult launchWithJavaThatRuns(String shell) throws Exception {
         javaHome("JAVA_VERSION=\"17.0.1\"\n", shell);
         Path jar = Files.createFile(folder.resolve("some.jar"));
-        return Ran.command(
+        return CommandResult.command(
                 Map.of(
                         "JAVA_HOME",
                         folder.toString(),

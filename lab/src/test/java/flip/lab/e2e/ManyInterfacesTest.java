@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ADDRESS;
-import static flip.lab.e2e.DriverScene.GUARDED;
+import static flip.lab.e2e.DriverFixture.ADDRESS;
+import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -23,19 +23,19 @@ class ManyInterfacesTest {
     private static final int MANY = 12;
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    @AutoClose private final DriverScene scene = new DriverScene();
-    private final Path folder = scene.folder();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    private final Path folder = fixture.folder();
 
     /** Makes an interface, and returns the config of a guarded address on it. */
     private String another(int number) {
-        Netns host = scene.host().namespace();
+        Netns host = fixture.host().namespace();
         host.ip("link", "add", "v" + number, "up", "type", "veth", "peer", "w" + number);
         host.ip("link", "set", "w" + number, "up");
         return GUARDED.replace(Host.INTERFACE, "v" + number);
     }
 
     /** Asks as the agent does: each system is renewed just before its first `alive`. */
-    private void acquireMany(SpokenDriver driver) {
+    private void acquireMany(DriverSession driver) {
         double now = Double.parseDouble(driver.ask("clock").substring("ok ".length()));
         List<String> lines = new ArrayList<>();
         for (int each = 1; each <= MANY; each++) {
@@ -58,19 +58,19 @@ class ManyInterfacesTest {
                                 "echo nft >> \"${0%/*}/calls\"",
                                 "PATH=${PATH#*:}",
                                 "exec nft \"$@\"");
-        SpokenDriver driver = scene.start(Map.of("PATH", folder + ":" + System.getenv("PATH")));
+        DriverSession driver = fixture.start(Map.of("PATH", folder + ":" + System.getenv("PATH")));
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
         int before = tools.calls().size();
 
         acquireMany(driver);
 
         assertThat(tools.calls()).hasSize(before + 1);
-        assertThat(scene.rules()).containsOnlyOnce("table netdev");
+        assertThat(fixture.rules()).containsOnlyOnce("table netdev");
     }
 
     @Test
     void allAnnouncementsShareOneSocket() throws IOException {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         Path sockets = Path.of("/proc/" + driver.pid() + "/net/packet");
         int before = Files.readAllLines(sockets).size();
 
@@ -81,25 +81,25 @@ class ManyInterfacesTest {
 
     @Test
     void theLeaseOfAnAddressOnOneInterfaceDoesNotCountOnAnother() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("other", LONG);
         assertThat(driver.ask("alive other %s %s".formatted(ADDRESS, another(1)))).isEqualTo("ok");
         unused = driver.renew("ip", LONG);
         assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
 
         long end = driver.renew("ip", Duration.ofMillis(800));
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
 
-        scene.assertNobodyIsServedAfter(end);
+        fixture.assertNobodyIsServedAfter(end);
         assertThat(announced(Host.INTERFACE)).isEqualTo("send: No buffer space available");
         assertThat(announced("v1")).isEqualTo("sent");
     }
 
     /** The kernel tells the sender of a frame that it has dropped it. */
     private String announced(String networkInterface) {
-        return scene.host()
+        return fixture.host()
                 .namespace()
                 .run(
                         "perl",
@@ -115,14 +115,15 @@ class ManyInterfacesTest {
     @Test
     void theFirstAnnouncementIsSentOnAnInterfaceThatIsMadeAnew() {
         Path log = folder.resolve("errors.log");
-        SpokenDriver driver = scene.start(scene.changed("open STDERR, '>', '%s';".formatted(log)));
+        DriverSession driver =
+                fixture.start(fixture.changed("open STDERR, '>', '%s';".formatted(log)));
         assertThat(driver.next()).startsWith("hello 1 ");
         long unused = driver.renew("other", LONG);
         String request = " other 192.168.1.1 " + another(1);
         assertThat(driver.ask("alive" + request)).isEqualTo("ok");
         assertThat(driver.ask("down" + request)).isEqualTo("ok");
 
-        scene.host().namespace().ip("link", "delete", "v1");
+        fixture.host().namespace().ip("link", "delete", "v1");
         assertThat(driver.ask("alive other 192.168.1.1 " + another(1))).isEqualTo("ok");
         driver.hangUp();
 
@@ -132,23 +133,23 @@ class ManyInterfacesTest {
 
     @Test
     void aTableThatSomebodyHasChangedGoesWithTheLastAddress() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         List<String> requests =
                 List.of(" ip %s %s".formatted(ADDRESS, GUARDED), " ip 192.168.1.1 " + another(1));
         requests.forEach(request -> assertThat(driver.ask("alive" + request)).isEqualTo("ok"));
-        String table = scene.rules().replaceAll("(?s).*table netdev (\\S+).*", "$1");
+        String table = fixture.rules().replaceAll("(?s).*table netdev (\\S+).*", "$1");
 
-        scene.host().namespace().run("nft", "flush", "set", "netdev", table, "guarded4");
+        fixture.host().namespace().run("nft", "flush", "set", "netdev", table, "guarded4");
         requests.forEach(request -> assertThat(driver.ask("down" + request)).isEqualTo("ok"));
 
         assertThat(driver.ask("clock")).startsWith("ok ");
-        assertThat(scene.rules()).doesNotContain(table);
+        assertThat(fixture.rules()).doesNotContain(table);
     }
 
     @Test
     void anInterfaceThatIsMadeAnewIsGuardedAgain() {
-        SpokenDriver driver = scene.driver();
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         unused = driver.renew("other", LONG);
         assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
@@ -156,12 +157,12 @@ class ManyInterfacesTest {
         assertThat(driver.ask("alive" + request)).isEqualTo("ok");
         assertThat(driver.ask("down" + request)).isEqualTo("ok");
 
-        scene.host().namespace().ip("link", "delete", "v1");
+        fixture.host().namespace().ip("link", "delete", "v1");
         assertThat(driver.ask("alive other 192.168.1.1 " + another(1))).isEqualTo("ok");
 
-        assertThat(scene.rules())
+        assertThat(fixture.rules())
                 .containsOnlyOnce("hook ingress device \"v1\"")
                 .containsOnlyOnce("hook ingress device \"eth0\"");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
     }
 }

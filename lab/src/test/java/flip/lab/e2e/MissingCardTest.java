@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -22,26 +22,26 @@ class MissingCardTest {
 
     private static final String OTHER = "other";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     /** The host comes back without its card, and with the address on its loopback. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void theServerServesEverythingElse(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        scene.cluster(
+        fixture.cluster(
                 servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
         servers.forEach(this::addCard);
-        scene.agents().startAll();
+        fixture.agents().startAll();
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
         awaitAlive("flip1", OTHER, SECOND);
 
-        scene.crash("flip1");
+        fixture.crash("flip1");
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
-        Netns host = scene.host("flip1").namespace();
+        Netns host = fixture.host("flip1").namespace();
         host.ip("link", "delete", CARD);
         host.ip("address", "add", FIRST + "/32", "dev", "lo");
-        scene.bootAndStart("flip1");
+        fixture.bootAndStart("flip1");
 
         awaitAlive("flip1", OTHER, SECOND);
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
@@ -57,7 +57,7 @@ class MissingCardTest {
     void aServerThatWorksKeepsTheAddress(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
         ClusterFile file =
-                scene.cluster(
+                fixture.cluster(
                         servers,
                         List.of(FIRST, SECOND),
                         hosts -> file(hosts, Timings.TOLERANT, tools));
@@ -67,28 +67,28 @@ class MissingCardTest {
         system.addProperty("failure_timeout", "500 ms");
         addCard("flip");
 
-        scene.agents().startAll();
+        fixture.agents().startAll();
         awaitAlive("flip1", OTHER, SECOND);
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip2",
                 status ->
                         status.problems().stream()
                                 .anyMatch(it -> it.contains("flip1 is unfit for ip")));
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip1", status -> status.json().toString().contains("flip1 has no interface"));
 
-        scene.assertNothingMovesFor(Duration.ofSeconds(5));
-        scene.crash("flip1");
-        scene.awaitStatus("flip2", status -> status.stateOf("flip1").equals("down"));
+        fixture.assertNothingMovesFor(Duration.ofSeconds(5));
+        fixture.crash("flip1");
+        fixture.awaitStatus("flip2", status -> status.stateOf("flip1").equals("down"));
         long restarted = System.nanoTime();
-        scene.bootAndStart("flip1");
-        scene.awaitStatus("flip2", status -> status.stateOf("flip1").equals("up"));
+        fixture.bootAndStart("flip1");
+        fixture.awaitStatus("flip2", status -> status.stateOf("flip1").equals("up"));
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
-        assertThat(scene.lab().timeline().since(restarted))
+        assertThat(fixture.lab().timeline().since(restarted))
                 .as("what the restart of a server without its card has moved")
                 .noneMatch(change -> change.address().equals(FIRST));
-        scene.crash("flip");
+        fixture.crash("flip");
         addCard("flip1");
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
     }
@@ -98,15 +98,15 @@ class MissingCardTest {
     @ValueSource(strings = {"scripts", "driver"})
     void theAddressGoesToAServerWhoseCardHasACarrier(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        scene.cluster(
+        fixture.cluster(
                 servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
         servers.forEach(this::addCard);
-        scene.agents().startAll();
+        fixture.agents().startAll();
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
 
         pullCable("flip1");
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip1",
                 status ->
                         status.problems().stream()
@@ -114,8 +114,8 @@ class MissingCardTest {
 
         // Where no server has one, the address stays where it is.
         pullCable("flip");
-        scene.awaitProblem("flip2", "flip is unfit");
-        scene.assertNothingMovesFor(Duration.ofSeconds(1));
+        fixture.awaitProblem("flip2", "flip is unfit");
+        fixture.assertNothingMovesFor(Duration.ofSeconds(1));
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
         plugCable("flip");
         plugCable("flip1");
@@ -124,10 +124,11 @@ class MissingCardTest {
         long failed = System.nanoTime();
         List<String> owners = List.of("flip", "flip1");
         owners.forEach(this::pullCable);
-        scene.awaitStatus("flip2", status -> owners.stream().allMatch(it -> isUnfit(status, it)));
+        fixture.awaitStatus("flip2", status -> owners.stream().allMatch(it -> isUnfit(status, it)));
         owners.forEach(this::plugCable);
-        scene.awaitStatus("flip2", status -> owners.stream().noneMatch(it -> isUnfit(status, it)));
-        assertThat(scene.lab().timeline().since(failed))
+        fixture.awaitStatus(
+                "flip2", status -> owners.stream().noneMatch(it -> isUnfit(status, it)));
+        assertThat(fixture.lab().timeline().since(failed))
                 .as("what a switch that fails and comes back has moved")
                 .noneMatch(change -> change.address().equals(FIRST));
     }
@@ -139,22 +140,22 @@ class MissingCardTest {
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void aSwitchThatRestartsGivesEachAddressBackToItsOwner(String tools) {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
 
         long failed = System.nanoTime();
-        List<Host> hosts = scene.lab().hosts().servers();
-        scene.segment().pullCables(hosts);
-        scene.awaitTimeline(it -> it.holders(FIRST).isEmpty());
-        hosts.forEach(scene.segment()::plugCable);
+        List<Host> hosts = fixture.lab().hosts().servers();
+        fixture.segment().pullCables(hosts);
+        fixture.awaitTimeline(it -> it.holders(FIRST).isEmpty());
+        hosts.forEach(fixture.segment()::plugCable);
 
-        scene.awaitAllUp();
-        scene.awaitAnswer(FIRST, "flip1");
-        assertThat(scene.lab().timeline().since(failed))
+        fixture.awaitAllUp();
+        fixture.awaitAnswer(FIRST, "flip1");
+        assertThat(fixture.lab().timeline().since(failed))
                 .as("what came to a server meanwhile")
                 .filteredOn(change -> change.address().equals(FIRST))
                 .allMatch(change -> change.host().equals("flip1"));
@@ -165,19 +166,19 @@ class MissingCardTest {
     }
 
     private void pullCable(String host) {
-        scene.host(host).namespace().ip("link", "set", "dev", PLUG, "down");
+        fixture.host(host).namespace().ip("link", "set", "dev", PLUG, "down");
     }
 
     private void plugCable(String host) {
-        scene.host(host).namespace().ip("link", "set", "dev", PLUG, "up");
+        fixture.host(host).namespace().ip("link", "set", "dev", PLUG, "up");
     }
 
     private void awaitAlive(String host, String system, String address) {
-        scene.awaitStatus(host, status -> status.here(system, address).equals("alive"));
+        fixture.awaitStatus(host, status -> status.here(system, address).equals("alive"));
     }
 
     private void addCard(String host) {
-        Netns namespace = scene.host(host).namespace();
+        Netns namespace = fixture.host(host).namespace();
         namespace.ip("link", "add", CARD, "type", "veth", "peer", "name", PLUG);
         namespace.ip("link", "set", "dev", CARD, "up");
         namespace.ip("link", "set", "dev", PLUG, "up");

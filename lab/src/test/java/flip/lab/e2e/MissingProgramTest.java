@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -13,27 +13,27 @@ class MissingProgramTest {
     /** In a file system of its own. */
     private static final String WITHOUT_PERL = "mount --bind /dev/null \"$(command -v perl)\"";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     /** Its release failed as well, so the address counted as held there, and was on nobody. */
     @Test
     void theServerThatWorksKeepsTheAddresses() {
-        scene.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
-        scene.agents().startAll();
-        scene.awaitAllUp();
-        scene.crash("flip1");
-        scene.awaitAnswer(FIRST, "flip");
+        fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        fixture.crash("flip1");
+        fixture.awaitAnswer(FIRST, "flip");
 
-        scene.host("flip1").boot();
-        scene.agents().startAfter("flip1", WITHOUT_PERL);
+        fixture.host("flip1").boot();
+        fixture.agents().startAfter("flip1", WITHOUT_PERL);
 
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip2",
                 status ->
                         status.problems().stream()
                                 .anyMatch(it -> it.contains("is not given to flip1")));
-        scene.awaitAnswer(FIRST, "flip");
-        scene.awaitAnswer(SECOND, "flip");
-        scene.assertNothingMovesFor(Duration.ofSeconds(8));
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.awaitAnswer(SECOND, "flip");
+        fixture.assertNothingMovesFor(Duration.ofSeconds(8));
     }
 }

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
@@ -15,29 +15,29 @@ class MissingServersTest {
     private static final int MISSING = 60;
     private static final Pattern USED_AND_LIMIT = Pattern.compile(",t(\\d+),tb(\\d+),");
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     /** The kernel keeps packets for them, and counts those against the buffer of the sender. */
     @Test
     void theyDoNotKeepTheOthersFromFormingACluster() {
         startBesideThem(Timings.DOCUMENTED);
 
-        scene.awaitTable(ALL_UP);
+        fixture.awaitTable(ALL_UP);
     }
 
     /** A stranger can fill the buffer, too, with answers to addresses that nobody has. */
     @Test
     void aSendBufferFullOfTheirPacketsCostsNoLease() {
         startBesideThem(Timings.TOLERANT);
-        scene.awaitAllUp();
-        Netns host = scene.host("flip1").namespace();
+        fixture.awaitAllUp();
+        Netns host = fixture.host("flip1").namespace();
 
         // The kernel keeps the packets as long as it asks for the address.
         host.run("sh", "-c", "echo 1000 >/proc/sys/net/ipv4/neigh/eth0/mcast_solicit");
         await().atMost(TIMEOUT).until(() -> hasFullSendBuffer(host));
 
-        scene.assertNothingMoves();
-        scene.awaitTable(ALL_UP);
+        fixture.assertNothingMoves();
+        fixture.awaitTable(ALL_UP);
     }
 
     private static boolean hasFullSendBuffer(Netns host) {
@@ -48,7 +48,7 @@ class MissingServersTest {
     }
 
     private void startBesideThem(Timings timings) {
-        ClusterFile file = scene.documented(timings).policy("stop");
+        ClusterFile file = fixture.documented(timings).policy("stop");
         JsonObject servers = file.json().getAsJsonObject("servers");
         for (int number = 1; number <= MISSING; number++) {
             JsonObject server = new JsonObject();
@@ -58,8 +58,8 @@ class MissingServersTest {
             servers.add("missing" + number, server);
         }
 
-        scene.agents().start("flip");
-        scene.agents().start("flip1");
-        scene.agents().start("flip2");
+        fixture.agents().start("flip");
+        fixture.agents().start("flip1");
+        fixture.agents().start("flip2");
     }
 }

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ADDRESS;
-import static flip.lab.e2e.DriverScene.GUARDED;
+import static flip.lab.e2e.DriverFixture.ADDRESS;
+import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,9 +28,9 @@ class NatTest {
             print select($ready, undef, undef, 0.4) ? 'answered' : 'silent';
             """;
 
-    @AutoClose private final DriverScene scene = new DriverScene();
-    private final Netns host = scene.host().namespace();
-    private final Netns client = scene.lab().hosts().client().namespace();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    private final Netns host = fixture.host().namespace();
+    private final Netns client = fixture.lab().hosts().client().namespace();
 
     @ParameterizedTest
     @CsvSource({ADDRESS + ", false", SIX + ", false", ADDRESS + ", true"})
@@ -44,16 +44,16 @@ class NatTest {
         boolean six = address.equals(SIX);
         host.ip("address", "add", "fd00:8::1/64", "dev", Host.INTERFACE, "nodad");
         client.ip("address", "add", "fd00:8::2/64", "dev", Host.INTERFACE, "nodad");
-        client.ip("route", "add", address, "via", six ? "fd00:8::1" : scene.host().ip());
-        SpokenDriver driver = scene.driver();
+        client.ip("route", "add", address, "via", six ? "fd00:8::1" : fixture.host().ip());
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(address));
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(address));
 
         if (byTheNextDriver) {
             driver.signal(Netns.KILL);
             assertThat(driver.exitCode()).isNotZero();
-            driver = scene.driver();
+            driver = fixture.driver();
         } else {
             assertThat(driver.ask("down ip " + address + " " + GUARDED)).isEqualTo("ok");
         }

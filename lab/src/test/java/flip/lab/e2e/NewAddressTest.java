@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -17,53 +17,57 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NewAddressTest {
     private static final String GATEWAY = "gateway";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void itIsLeftToThatMachine(String tools) {
-        scene.cluster(
+        fixture.cluster(
                 List.of("flip", "flip1", "flip2", GATEWAY),
                 List.of(FIRST, SECOND),
                 hosts -> file(hosts, tools));
-        Host gateway = scene.host(GATEWAY);
+        Host gateway = fixture.host(GATEWAY);
         gateway.namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
-        scene.awaitAnswer(FIRST, GATEWAY);
+        fixture.awaitAnswer(FIRST, GATEWAY);
         long begun = System.nanoTime();
 
-        scene.agents().startAll();
+        fixture.agents().startAll();
 
-        scene.awaitAnswer(SECOND, "flip");
-        String why = "another machine has this address: " + Stranger.hardware(gateway);
+        fixture.awaitAnswer(SECOND, "flip");
+        String why = "another machine has this address: " + RivalHost.hardware(gateway);
         awaitProblem("flip1", why);
         // The next server has not had it, either.
         awaitProblem("flip", why);
-        scene.crash("flip1");
-        scene.awaitStatus("flip", status -> status.stateOf("flip1").equals("down"));
+        fixture.crash("flip1");
+        fixture.awaitStatus("flip", status -> status.stateOf("flip1").equals("down"));
         awaitProblem("flip", why);
-        assertThat(scene.lab().timeline().onSeveral(FIRST, begun, System.nanoTime())).isZero();
+        assertThat(fixture.lab().timeline().onSeveral(FIRST, begun, System.nanoTime())).isZero();
 
         gateway.namespace().ip("address", "del", FIRST + "/24", "dev", Host.INTERFACE);
-        scene.awaitTable(Map.of(FIRST, "flip", SECOND, "flip"));
-        scene.awaitTimeline(it -> it.holders(FIRST).size() == 1);
+        fixture.awaitTable(Map.of(FIRST, "flip", SECOND, "flip"));
+        fixture.awaitTimeline(it -> it.holders(FIRST).size() == 1);
     }
 
     @Test
     void aServerThatHadItBeforeReleasesItWhenItGoesToAnother() {
-        scene.cluster(
+        fixture.cluster(
                 List.of("flip", "flip1", "flip2", GATEWAY),
                 List.of(FIRST, SECOND),
                 hosts -> file(hosts, "driver").with("ip", "{'failure_timeout': 600000}"));
         for (String host : List.of("flip1", GATEWAY)) {
-            scene.host(host).namespace().ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
+            fixture.host(host)
+                    .namespace()
+                    .ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
         }
-        scene.awaitTimeline(it -> it.holders(FIRST).size() == 2);
-        scene.agents().startAll();
+        fixture.awaitTimeline(it -> it.holders(FIRST).size() == 2);
+        fixture.agents().startAll();
         awaitProblem("flip1", "another machine has this address");
 
-        scene.host(GATEWAY).namespace().ip("address", "del", FIRST + "/32", "dev", Host.INTERFACE);
+        fixture.host(GATEWAY)
+                .namespace()
+                .ip("address", "del", FIRST + "/32", "dev", Host.INTERFACE);
 
-        scene.awaitTimeline(it -> !it.holders(FIRST).contains("flip1"));
+        fixture.awaitTimeline(it -> !it.holders(FIRST).contains("flip1"));
     }
 
     private static ClusterFile file(Hosts hosts, String tools) {
@@ -78,7 +82,7 @@ class NewAddressTest {
     }
 
     private void awaitProblem(String host, String problem) {
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 host, status -> status.problems().stream().anyMatch(it -> it.contains(problem)));
     }
 }

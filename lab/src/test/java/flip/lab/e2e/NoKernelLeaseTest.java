@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ADDRESS;
-import static flip.lab.e2e.DriverScene.GUARDED;
+import static flip.lab.e2e.DriverFixture.ADDRESS;
+import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AutoClose;
@@ -12,15 +12,16 @@ import org.junit.jupiter.api.Test;
 class NoKernelLeaseTest {
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
 
-    @AutoClose private final DriverScene scene = new DriverScene();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
 
     /** The agent then starts another driver. The words of an error depend on the C library. */
     @Test
     void aShortageAtTheStartDoesNotPassForAKernelWithoutNftables() {
         String failing = "*Flip::Nftables::tables = sub { $! = Errno::%s(); die \"no\\n\" };";
 
-        assertThat(scene.start(scene.changed(failing.formatted("ENOMEM"))).exitCode()).isNotZero();
-        assertThat(scene.start(scene.changed(failing.formatted("EINVAL"))).next())
+        assertThat(fixture.start(fixture.changed(failing.formatted("ENOMEM"))).exitCode())
+                .isNotZero();
+        assertThat(fixture.start(fixture.changed(failing.formatted("EINVAL"))).next())
                 .isEqualTo("hello 1 will kernel_lease=none");
     }
 
@@ -49,14 +50,14 @@ class NoKernelLeaseTest {
     }
 
     private void assertHoldsWithout(String... change) {
-        SpokenDriver driver = scene.start(scene.changed(change));
+        DriverSession driver = fixture.start(fixture.changed(change));
 
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=none");
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        scene.awaitAnswer();
+        fixture.awaitAnswer();
         driver.hangUp();
 
         assertThat(driver.exitCode()).isZero();
-        assertThat(scene.addresses()).isEmpty();
+        assertThat(fixture.addresses()).isEmpty();
     }
 }

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.DriverScene.ADDRESS;
-import static flip.lab.e2e.DriverScene.GUARDED;
+import static flip.lab.e2e.DriverFixture.ADDRESS;
+import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,9 +29,9 @@ class OtherInterfaceTest {
             print $!{ECONNREFUSED} ? 'answered' : 'silent';
             """;
 
-    @AutoClose private final DriverScene scene = new DriverScene();
-    private final Netns host = scene.host().namespace();
-    private final Netns client = scene.lab().hosts().client().namespace();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    private final Netns host = fixture.host().namespace();
+    private final Netns client = fixture.lab().hosts().client().namespace();
 
     /** The client reaches the addresses through a second cable. */
     @BeforeEach
@@ -49,15 +49,15 @@ class OtherInterfaceTest {
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void neitherAnotherInterfaceNorTheHostItselfIsServedAfterTheLease(String address) {
-        SpokenDriver driver = holding(address);
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, address));
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(host, address));
+        DriverSession driver = holding(address);
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(client, address));
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(host, address));
 
         killAndOutlive(driver);
 
         assertThat(isAnswered(client, address)).as("the client").isFalse();
         assertThat(isAnswered(host, address)).as("the host").isFalse();
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, "10.8.0.1"));
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(client, "10.8.0.1"));
     }
 
     /** Docker has such rules. They change the destination before the packet comes in again. */
@@ -73,21 +73,21 @@ class OtherInterfaceTest {
                 }
                 """
                         .formatted(version, container));
-        SpokenDriver driver = holding(address);
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(host, address, own));
+        DriverSession driver = holding(address);
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(host, address, own));
 
         killAndOutlive(driver);
 
         assertThat(isAnswered(host, address, own)).isFalse();
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(host, own, own));
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(host, own, own));
     }
 
     /** A second card on the clients' network would draw them away from the new owner. */
     @Test
     void noOtherInterfaceAnswersArpAfterTheLease() {
         client.ip("route", "replace", ADDRESS, "dev", SIDE);
-        SpokenDriver driver = holding(ADDRESS);
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
+        DriverSession driver = holding(ADDRESS);
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
         assertThat(client.ip("neigh", "show", ADDRESS, "dev", SIDE)).contains("lladdr");
 
         killAndOutlive(driver);
@@ -99,40 +99,40 @@ class OtherInterfaceTest {
 
     @Test
     void anAddressOnTwoInterfacesIsServedWhereItsLeaseLasts() {
-        SpokenDriver driver = holding(ADDRESS);
+        DriverSession driver = holding(ADDRESS);
         long unused = driver.renew("other", LONG);
         assertThat(driver.ask("alive other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
 
         killAndOutlive(driver);
 
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
     }
 
     @Test
     void anAddressStaysGuardedWhenAnotherInterfaceReleasesIt() {
-        SpokenDriver driver = holding(ADDRESS);
+        DriverSession driver = holding(ADDRESS);
         long unused = driver.renew("other", LONG);
         assertThat(driver.ask("alive other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
         assertThat(driver.ask("down other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
-        await().atMost(SpokenDriver.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
+        await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
 
         killAndOutlive(driver);
 
         assertThat(isAnswered(client, ADDRESS)).isFalse();
     }
 
-    private SpokenDriver holding(String address) {
-        SpokenDriver driver = scene.driver();
+    private DriverSession holding(String address) {
+        DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
         return driver;
     }
 
-    private static void killAndOutlive(SpokenDriver driver) {
+    private static void killAndOutlive(DriverSession driver) {
         long end = driver.renew("ip", LEASE);
         assertThat(driver.ask("clock")).startsWith("ok ");
         driver.signal(Netns.KILL);
-        await().until(() -> System.nanoTime() > end + DriverScene.TOLERANCE.toNanos());
+        await().until(() -> System.nanoTime() > end + DriverFixture.TOLERANCE.toNanos());
     }
 
     private static boolean isAnswered(Netns asker, String address) {

@@ -1,9 +1,9 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -23,14 +23,14 @@ class PacketTest {
     private static final int MAX_DATAGRAM_BYTES = 65_507;
     private static final int FEW = 10;
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void garbageOfAnyLengthIsDroppedAndNotAnswered() throws IOException {
-        scene.allUp(Timings.TOLERANT);
+        fixture.allUp(Timings.TOLERANT);
         SplittableRandom random = new SplittableRandom(1);
 
-        try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip1"));
+        try (Sniffer sniffer = Sniffer.on(fixture.lab().hosts(), fixture.host("flip1"));
                 DatagramChannel stranger = stranger()) {
             for (int length : List.of(0, 1, 2, 11, 12, 28, 29, 100, 1200, 1201, 1472, 9000)) {
                 for (int copy = 0; copy < FEW; copy++) {
@@ -38,9 +38,9 @@ class PacketTest {
                 }
             }
             send(stranger, random, MAX_DATAGRAM_BYTES);
-            scene.assertNothingMoves();
+            fixture.assertNothingMoves();
 
-            String client = scene.lab().hosts().client().ip();
+            String client = fixture.lab().hosts().client().ip();
             int port = ((InetSocketAddress) stranger.getLocalAddress()).getPort();
             assertThat(
                             sniffer.await(
@@ -51,18 +51,18 @@ class PacketTest {
                     .as("an answer to a stranger")
                     .isEmpty();
         }
-        Daemon agent = scene.agents().agent("flip1");
-        assertThat(agent.awaitLine(Says.REFUSED_PACKET, TIMEOUT)).isTrue();
-        assertThat(agent.lines(Says.REFUSED_PACKET)).hasSizeLessThan(FEW);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
+        Daemon agent = fixture.agents().agent("flip1");
+        assertThat(agent.awaitLine(LogPatterns.REFUSED_PACKET, TIMEOUT)).isTrue();
+        assertThat(agent.lines(LogPatterns.REFUSED_PACKET)).hasSizeLessThan(FEW);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
     }
 
     @Test
     void packetsPlayedAgainChangeNothing() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
-        try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip"))) {
+        try (Sniffer sniffer = Sniffer.on(fixture.lab().hosts(), fixture.host("flip"))) {
             for (Sniffer.Frame frame : record(sniffer, 20)) {
                 for (int copy = 0; copy < FEW; copy++) {
                     sniffer.replay(frame);
@@ -70,26 +70,28 @@ class PacketTest {
             }
         }
 
-        scene.assertNothingMoves();
-        scene.awaitAnswer(SECOND, "flip");
+        fixture.assertNothingMoves();
+        fixture.awaitAnswer(SECOND, "flip");
     }
 
     @Test
     void packetsOfADeadServerPlayedAgainDoNotKeepItAlive() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
-        try (Sniffer sniffer = Sniffer.on(scene.lab().hosts(), scene.host("flip"))) {
+        try (Sniffer sniffer = Sniffer.on(fixture.lab().hosts(), fixture.host("flip"))) {
             List<Sniffer.Frame> frames = record(sniffer, 20);
-            scene.crash("flip1");
+            fixture.crash("flip1");
             long until = System.nanoTime() + TIMEOUT.toNanos();
-            while (!scene.lab().timeline().holders(FIRST).contains("flip")
+            while (!fixture.lab().timeline().holders(FIRST).contains("flip")
                     && System.nanoTime() < until) {
                 frames.forEach(sniffer::replay);
-                scene.lab().timeline().staysAsItIs(Timings.TOLERANT.gossipInterval().dividedBy(4));
+                fixture.lab()
+                        .timeline()
+                        .staysAsItIs(Timings.TOLERANT.gossipInterval().dividedBy(4));
             }
         }
 
-        scene.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitTable(FLIP_HAS_BOTH);
     }
 
     /** Datagrams of flip1's agent to flip's. */
@@ -99,7 +101,7 @@ class PacketTest {
             frames.add(
                     sniffer.await(
                                     frame ->
-                                            frame.source().equals(scene.host("flip1").ip())
+                                            frame.source().equals(fixture.host("flip1").ip())
                                                     && frame.targetPort() == ClusterFile.PORT,
                                     TIMEOUT)
                             .orElseThrow());
@@ -108,7 +110,7 @@ class PacketTest {
     }
 
     private DatagramChannel stranger() {
-        Host client = scene.lab().hosts().client();
+        Host client = fixture.lab().hosts().client();
         return client.namespace()
                 .call(() -> DatagramChannel.open().bind(new InetSocketAddress(client.ip(), 0)));
     }
@@ -117,7 +119,7 @@ class PacketTest {
             throws IOException {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
-        for (Host host : scene.lab().hosts().servers()) {
+        for (Host host : fixture.lab().hosts().servers()) {
             stranger.send(
                     ByteBuffer.wrap(bytes), new InetSocketAddress(host.ip(), ClusterFile.PORT));
         }

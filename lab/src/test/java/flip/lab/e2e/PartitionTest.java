@@ -1,11 +1,11 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.NOBODY_HAS_ANY;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.NOBODY_HAS_ANY;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -16,44 +16,44 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The documented cluster when machines live but do not hear each other. */
 @NeedsNamespaces
 class PartitionTest {
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void underFreezeNothingMovesInATotalPartition() {
-        scene.allUp(Timings.TOLERANT, "freeze");
+        fixture.allUp(Timings.TOLERANT, "freeze");
 
-        scene.segment().partition(scene.lab().hosts().servers());
-        scene.assertNothingMoves();
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
+        fixture.segment().partition(fixture.lab().hosts().servers());
+        fixture.assertNothingMoves();
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
 
-        scene.segment().heal();
-        scene.assertNothingMoves();
+        fixture.segment().heal();
+        fixture.assertNothingMoves();
     }
 
     @Test
     void underStopEverythingIsGivenUpWhenNobodyHearsAnybodyAndComesBack() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
         long cut = System.nanoTime();
-        scene.segment().partition(scene.lab().hosts().servers());
-        scene.awaitTable(NOBODY_HAS_ANY);
-        scene.assertNothingMoves();
+        fixture.segment().partition(fixture.lab().hosts().servers());
+        fixture.awaitTable(NOBODY_HAS_ANY);
+        fixture.assertNothingMoves();
 
-        scene.segment().heal();
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.awaitAnswer(SECOND, "flip");
-        scene.assertNeverOnTwoSince(cut);
+        fixture.segment().heal();
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAnswer(SECOND, "flip");
+        fixture.assertNeverOnTwoSince(cut);
     }
 
     @Test
     void underFreezeAnIsolatedOwnerKeepsItsAddressUntilTheHeal() {
-        scene.allUp(Timings.TOLERANT, "freeze");
+        fixture.allUp(Timings.TOLERANT, "freeze");
 
         isolate("flip1");
         assertThat(
-                        scene.lab()
+                        fixture.lab()
                                 .timeline()
                                 .await(
                                         timeline ->
@@ -62,11 +62,11 @@ class PartitionTest {
                                         TIMEOUT))
                 .as("the others take the address and the owner keeps it")
                 .isTrue();
-        scene.assertNothingMoves();
+        fixture.assertNothingMoves();
 
-        scene.segment().heal();
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
+        fixture.segment().heal();
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
     }
 
     @Test
@@ -77,33 +77,33 @@ class PartitionTest {
     @Test
     void anOwnerThatIsOnlyHeardIsReplaced() {
         assertReplacedUnderStopAndBack(
-                () -> scene.segment().onlyHeard(scene.host("flip1"), others("flip1")));
+                () -> fixture.segment().onlyHeard(fixture.host("flip1"), others("flip1")));
     }
 
     @Test
     void anOwnerThatOnlyHearsIsReplaced() {
         assertReplacedUnderStopAndBack(
-                () -> scene.segment().onlyHearing(scene.host("flip1"), others("flip1")));
+                () -> fixture.segment().onlyHearing(fixture.host("flip1"), others("flip1")));
     }
 
     @Test
     void whileTwoHearEachOtherOnlyThroughTheArbiterNothingMoves() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
-        scene.segment().cut(List.of(scene.host("flip")), List.of(scene.host("flip1")));
-        scene.assertNothingMoves();
+        fixture.segment().cut(List.of(fixture.host("flip")), List.of(fixture.host("flip1")));
+        fixture.assertNothingMoves();
 
-        scene.segment().heal();
-        scene.assertNothingMoves();
+        fixture.segment().heal();
+        fixture.assertNothingMoves();
     }
 
     @Test
     void aPausedOwnerIsReplacedAndLetsGoWhenItGoesOn() {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
-        scene.agents().agent("flip1").signal(Daemon.STOP);
+        fixture.agents().agent("flip1").signal(Daemon.STOP);
         assertThat(
-                        scene.lab()
+                        fixture.lab()
                                 .timeline()
                                 .await(
                                         timeline -> timeline.holders(FIRST).contains("flip"),
@@ -111,9 +111,9 @@ class PartitionTest {
                 .as("a server that does not answer is replaced")
                 .isTrue();
 
-        scene.agents().agent("flip1").signal(Daemon.CONTINUE);
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
+        fixture.agents().agent("flip1").signal(Daemon.CONTINUE);
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
     }
 
     /**
@@ -121,25 +121,25 @@ class PartitionTest {
      * as before.
      */
     private void assertReplacedUnderStopAndBack(Runnable cut) {
-        scene.useSharedCluster();
+        fixture.useSharedCluster();
 
         long since = System.nanoTime();
         cut.run();
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitAnswer(FIRST, "flip");
-        scene.assertNothingMoves();
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.assertNothingMoves();
 
-        scene.segment().heal();
-        scene.awaitTable(ALL_UP);
-        scene.awaitAnswer(FIRST, "flip1");
-        scene.assertNeverOnTwoSince(since);
+        fixture.segment().heal();
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.assertNeverOnTwoSince(since);
     }
 
     private void isolate(String name) {
-        scene.segment().cut(List.of(scene.host(name)), others(name));
+        fixture.segment().cut(List.of(fixture.host(name)), others(name));
     }
 
     private List<Host> others(String name) {
-        return scene.lab().hosts().others(scene.host(name));
+        return fixture.lab().hosts().others(fixture.host(name));
     }
 }

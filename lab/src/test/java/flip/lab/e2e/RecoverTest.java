@@ -1,9 +1,9 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
-import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,39 +18,39 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RecoverTest {
     private static final int REFUSED = 1;
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theLastVoterGoesOnAndNewDisksJoinIt() throws IOException {
-        scene.allUp(Timings.TOLERANT);
+        fixture.allUp(Timings.TOLERANT);
         String clusterId = clusterId("flip");
-        assertThat(scene.agents().recover("flip", "flip1", "flip2"))
+        assertThat(fixture.agents().recover("flip", "flip1", "flip2"))
                 .as("it is refused while a quorum is there")
                 .isEqualTo(REFUSED);
-        scene.crash("flip1");
-        scene.crash("flip2");
-        scene.awaitStatus("flip", status -> !status.leased());
-        scene.awaitTable(Scene.NOBODY_HAS_ANY);
+        fixture.crash("flip1");
+        fixture.crash("flip2");
+        fixture.awaitStatus("flip", status -> !status.leased());
+        fixture.awaitTable(ClusterExtension.NOBODY_HAS_ANY);
         // How long a crashed machine takes to be gone is not the question here.
         long begin = System.nanoTime();
         wipe("flip1");
         wipe("flip2");
 
         // It is refused until nobody has heard them for ping_timeout + guard.
-        await().atMost(Scene.TIMEOUT)
-                .until(() -> scene.agents().recover("flip", "flip1", "flip2") == 0);
+        await().atMost(ClusterExtension.TIMEOUT)
+                .until(() -> fixture.agents().recover("flip", "flip1", "flip2") == 0);
 
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitAnswer(FIRST, "flip");
-        scene.awaitAnswer(SECOND, "flip");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.awaitAnswer(SECOND, "flip");
         assertThat(clusterId("flip")).isNotEqualTo(clusterId);
-        scene.bootAndStart("flip1");
-        scene.bootAndStart("flip2");
-        scene.awaitAllUp();
-        scene.awaitTable(ALL_UP);
-        scene.awaitStatus("flip1", status -> voters(status) == 3);
+        fixture.bootAndStart("flip1");
+        fixture.bootAndStart("flip2");
+        fixture.awaitAllUp();
+        fixture.awaitTable(ALL_UP);
+        fixture.awaitStatus("flip1", status -> voters(status) == 3);
         assertThat(clusterId("flip1")).isEqualTo(clusterId("flip"));
-        scene.assertNeverOnTwoSince(begin);
+        fixture.assertNeverOnTwoSince(begin);
     }
 
     private static int voters(AgentStatus status) {
@@ -58,14 +58,14 @@ class RecoverTest {
     }
 
     private String clusterId(String server) throws IOException {
-        return AgentStatus.ask(scene.agents().socket(server))
+        return AgentStatus.ask(fixture.agents().socket(server))
                 .json()
                 .get("cluster_id")
                 .getAsString();
     }
 
     private void wipe(String server) throws IOException {
-        Path disk = scene.agents().dataDir(server);
+        Path disk = fixture.agents().dataDir(server);
         Files.move(disk, disk.resolveSibling(disk.getFileName() + "-lost"));
     }
 }

@@ -85,21 +85,22 @@ class RefusedDataTest {
                         .formatted(name));
     }
 
-    private static Ran up(String datum, String config) throws IOException {
+    private static CommandResult up(String datum, String config) throws IOException {
         return run("ip_up.sh", datum, config);
     }
 
-    private static Ran down(String datum, String config) throws IOException {
+    private static CommandResult down(String datum, String config) throws IOException {
         return run("ip_down.sh", datum, config);
     }
 
-    private static Ran run(String script, String datum, String config) throws IOException {
-        return Ran.command(
+    private static CommandResult run(String script, String datum, String config)
+            throws IOException {
+        return CommandResult.command(
                 Map.of("PATH", "/nowhere"),
                 List.of(TwoHosts.script(script).toString(), datum, config));
     }
 
-    private static void assertRefused(Ran ran, String line) {
+    private static void assertRefused(CommandResult ran, String line) {
         assertThat(ran.output()).isEqualTo(line + "\n");
         assertThat(ran.exitCode()).isEqualTo(1);
     }

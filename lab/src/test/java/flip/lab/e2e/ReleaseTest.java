@@ -80,12 +80,12 @@ class ReleaseTest {
         tools.fake(
                 "ip",
                 "case $* in *'addr show'*) echo '[]' && exit ;; esac",
-                "PATH=" + Ran.usualPath(),
+                "PATH=" + CommandResult.usualPath(),
                 "exec ip \"$@\"");
         hosts.up(datum, ON_V0);
         assertThat(hosts.addresses("v0")).hasSize(1);
 
-        Ran ran = downWithTools(datum);
+        CommandResult ran = downWithTools(datum);
 
         assertThat(ran.exitCode()).isZero();
         assertThat(hosts.addresses("v0")).isEmpty();
@@ -162,7 +162,7 @@ class ReleaseTest {
         tools.real("ip").fake("nft", "echo broken >&2; exit 1").fake("ss", "echo x >&2; exit 1");
         hosts.up("10.0.0.9", ON_V0);
 
-        Ran ran = downWithTools("10.0.0.9");
+        CommandResult ran = downWithTools("10.0.0.9");
 
         assertThat(ran.output()).isEmpty();
         assertThat(ran.exitCode()).isZero();
@@ -183,7 +183,7 @@ class ReleaseTest {
         tools.real("ip").fake("ss", "ip addr del 10.0.0.9/32 dev v0");
         hosts.up("10.0.0.9", ON_V0);
 
-        Ran ran = downWithTools("10.0.0.9");
+        CommandResult ran = downWithTools("10.0.0.9");
 
         assertThat(ran.output()).isEmpty();
         assertThat(ran.exitCode()).isZero();
@@ -194,7 +194,7 @@ class ReleaseTest {
         tools.real("ip").fake("ss", "ip link del v0");
         hosts.up("10.0.0.9", ON_V0);
 
-        Ran ran = downWithTools("10.0.0.9");
+        CommandResult ran = downWithTools("10.0.0.9");
 
         assertThat(ran.output()).isEmpty();
         assertThat(ran.exitCode()).isZero();
@@ -209,7 +209,7 @@ class ReleaseTest {
                 .fake("ifconfig", "echo 'v0: flags=4163<UP>'")
                 .fake("uname", "echo Linux");
 
-        Ran ran = downWithTools("10.0.0.9", "{\"interface\":\"%s\"}".formatted(device));
+        CommandResult ran = downWithTools("10.0.0.9", "{\"interface\":\"%s\"}".formatted(device));
 
         assertThat(ran.output())
                 .isEqualTo(
@@ -226,14 +226,14 @@ class ReleaseTest {
                 "ip",
                 "here=${0%/*}",
                 "[ ! -e $here/failing ] || exit 1",
-                "PATH=" + Ran.usualPath(),
+                "PATH=" + CommandResult.usualPath(),
                 "case $* in",
                 "*del*) echo no memory; echo >$here/failing; exit 1 ;;",
                 "esac",
                 "exec ip \"$@\"");
         hosts.up("10.0.0.9", ON_V0);
 
-        Ran ran = downWithTools("10.0.0.9");
+        CommandResult ran = downWithTools("10.0.0.9");
 
         assertThat(ran.output())
                 .isEqualTo("ip_down: cannot remove 10.0.0.9/32 from v0: no memory\n");
@@ -241,14 +241,14 @@ class ReleaseTest {
     }
 
     private String rules() throws IOException {
-        return Ran.out("ip", "netns", "exec", hosts.host, "nft", "list", "ruleset");
+        return CommandResult.out("ip", "netns", "exec", hosts.host, "nft", "list", "ruleset");
     }
 
-    private Ran downWithTools(String datum) throws IOException {
+    private CommandResult downWithTools(String datum) throws IOException {
         return downWithTools(datum, ON_V0);
     }
 
-    private Ran downWithTools(String datum, String config) throws IOException {
+    private CommandResult downWithTools(String datum, String config) throws IOException {
         return hosts.in(
                 Map.of("PATH", folder.toString()),
                 List.of(TwoHosts.script("ip_down.sh").toString(), datum, config));

@@ -46,7 +46,7 @@ class RivalsTest {
     @BeforeEach
     void needsPerl() {
         assumeTrue(
-                Stream.of(Ran.usualPath().split(":"))
+                Stream.of(CommandResult.usualPath().split(":"))
                         .anyMatch(folder -> Files.isExecutable(Path.of(folder, "perl"))),
                 "needs perl");
     }

@@ -15,10 +15,10 @@ class RouterAdvertisementTest {
     private static final String RENEW =
             "sub renew { system qw(ip address replace fd66::1/64 dev eth0 nodad valid_lft 600 preferred_lft 600) }";
 
-    @AutoClose private final DriverScene scene = new DriverScene();
+    @AutoClose private final DriverFixture fixture = new DriverFixture();
 
     private List<String> said(String... perl) {
-        return scene.host()
+        return fixture.host()
                 .namespace()
                 .run(
                         "perl",

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -27,7 +27,7 @@ class SandboxTest {
     private static final Path UNIT = Repository.root().resolve("packaging/flip.service");
     private static final String CAPABILITIES = "CapabilityBoundingSet=";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void systemdRatesTheExposureBelowFour() {
@@ -39,14 +39,14 @@ class SandboxTest {
 
     @Test
     void scriptsMoveAddressesWithTheCapabilitiesOfTheUnit() throws IOException {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
 
         assertHandover(file);
     }
 
     @Test
     void aDriverWithAKernelLeaseMovesAddressesWithTheCapabilitiesOfTheUnit() throws IOException {
-        ClusterFile file = scene.documented(Timings.TOLERANT).driver("ip_driver");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
         file.system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
 
         assertHandover(file);
@@ -63,21 +63,21 @@ class SandboxTest {
         for (String server : file.serverIds()) {
             start(server);
         }
-        scene.awaitAllUp();
-        scene.awaitAnswer(FIRST, "flip1");
+        fixture.awaitAllUp();
+        fixture.awaitAnswer(FIRST, "flip1");
 
-        scene.agents().agent("flip1").signal(Daemon.TERM);
+        fixture.agents().agent("flip1").signal(Daemon.TERM);
 
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitAnswer(FIRST, "flip");
-        scene.assertNeverOnTwoSince(0);
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.assertNeverOnTwoSince(0);
         for (String server : file.serverIds()) {
-            assertThat(scene.agents().agent(server).lines(REFUSAL)).isEmpty();
+            assertThat(fixture.agents().agent(server).lines(REFUSAL)).isEmpty();
         }
     }
 
     private void start(String server) throws IOException {
-        Agents agents = scene.agents();
+        Agents agents = fixture.agents();
         String shell =
                 "chmod go= '%s' '%s.json' && set -- setpriv --no-new-privs --inh-caps=-all --bounding-set=-all,%s \"$@\"";
         agents.startAfter(

@@ -20,9 +20,9 @@ class ScriptTextTest {
         List<String> files = new ArrayList<>(named(".pl"));
         files.addAll(named(".pm"));
         for (String file : files) {
-            Ran ran =
-                    Ran.command(
-                            Map.of("PATH", Ran.usualPath()),
+            CommandResult ran =
+                    CommandResult.command(
+                            Map.of("PATH", CommandResult.usualPath()),
                             List.of("perl", "-c", "-w", "-I" + TwoHosts.script("lib"), file));
 
             assertThat(ran.output().strip()).isEqualTo(file + " syntax OK");
@@ -40,7 +40,7 @@ class ScriptTextTest {
     }
 
     private static boolean isHere(String tool) {
-        return Stream.of(Ran.usualPath().split(":"))
+        return Stream.of(CommandResult.usualPath().split(":"))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, tool)));
     }
 

@@ -1,8 +1,8 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -23,15 +23,15 @@ class ScriptTroubleTest {
     private static final int SCRIPT_TIMEOUT_MILLIS = 1000;
     private static final long MAX_LOG_BYTES = 4 << 20;
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aScriptThatFailsIsToldOfEvenOnTheArbiter() {
         startWith("echo the disk is on fire >&2\nexit 7\n");
 
-        assertSomebodySays(Says.scriptTrouble(SYSTEM, DATUM, "\\b7\\b"));
+        assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "\\b7\\b"));
         assertSomebodySays(Pattern.compile("the disk is on fire"));
-        scene.awaitProblem("flip2", "does not have all of its data");
+        fixture.awaitProblem("flip2", "does not have all of its data");
         assertAddressesAreServed();
     }
 
@@ -50,7 +50,8 @@ class ScriptTroubleTest {
         startWith("trap '' TERM\nwhile :; do sleep 1; done\n");
 
         assertSomebodySays(
-                Says.scriptTrouble(SYSTEM, DATUM, "not over within|timed out|too long|killed"));
+                LogPatterns.scriptTrouble(
+                        SYSTEM, DATUM, "not over within|timed out|too long|killed"));
         assertAddressesAreServed();
     }
 
@@ -59,10 +60,10 @@ class ScriptTroubleTest {
         startWith(
                 "yes 'a very long line of output that nobody wants to read' | head -c 50000000\n");
 
-        assertSomebodySays(Says.scriptTrouble(SYSTEM, DATUM, "output|cut|bytes|more|alive"));
+        assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "output|cut|bytes|more|alive"));
         assertAddressesAreServed();
         for (String name : List.of("flip", "flip1")) {
-            assertThat(Files.size(scene.agents().folder().resolve(name + ".log")))
+            assertThat(Files.size(fixture.agents().folder().resolve(name + ".log")))
                     .as("length of the log of %s", name)
                     .isLessThan(MAX_LOG_BYTES);
         }
@@ -74,32 +75,32 @@ class ScriptTroubleTest {
 
         assertSomebodySays(Pattern.compile("ready"));
         assertAddressesAreServed();
-        scene.awaitStatus("flip1", status -> status.here(SYSTEM, DATUM).equals("alive"));
+        fixture.awaitStatus("flip1", status -> status.here(SYSTEM, DATUM).equals("alive"));
     }
 
     private void startWith(String alive) {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
-        String up = scene.script("alive", "#!/bin/sh\n" + alive, "rwxr-xr-x");
-        String down = scene.script("down", "#!/bin/sh\nexit 0\n", "rwxr-xr-x");
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
+        String up = fixture.script("alive", "#!/bin/sh\n" + alive, "rwxr-xr-x");
+        String down = fixture.script("down", "#!/bin/sh\nexit 0\n", "rwxr-xr-x");
         JsonObject system = file.system(SYSTEM, up, down, DATUM);
         system.addProperty("timeout", SCRIPT_TIMEOUT_MILLIS);
         for (String server : List.of("flip", "flip1")) {
             file.server(server).getAsJsonArray("systems").add(SYSTEM);
         }
-        scene.agents().startAll();
+        fixture.agents().startAll();
     }
 
     /** All up, and after the owner is gone. */
     private void assertAddressesAreServed() {
-        scene.awaitTable(ALL_UP);
-        scene.crash("flip1");
-        scene.awaitTable(FLIP_HAS_BOTH);
-        scene.awaitAnswer(FIRST, "flip");
-        scene.bootAndStart("flip1");
-        scene.awaitTable(ALL_UP);
+        fixture.awaitTable(ALL_UP);
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.bootAndStart("flip1");
+        fixture.awaitTable(ALL_UP);
     }
 
     private void assertSomebodySays(Pattern what) {
-        scene.awaitLogLine(what, "flip", "flip1");
+        fixture.awaitLogLine(what, "flip", "flip1");
     }
 }

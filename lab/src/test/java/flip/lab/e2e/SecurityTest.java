@@ -1,6 +1,6 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,54 +19,54 @@ import org.junit.jupiter.api.io.TempDir;
 /** Statements of docs/reference/security.md, on real agents. */
 @NeedsNamespaces
 class SecurityTest {
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aCapturedServerRunsNoProgramOnTheOthersEvenAfterTheirRestart() {
-        ClusterFile evil = scene.allUp(Timings.TOLERANT).copy();
+        ClusterFile evil = fixture.allUp(Timings.TOLERANT).copy();
         evil.json().addProperty("version", 1);
         evil.system("evil", "/usr/bin/touch", "/usr/bin/touch", "captured");
         evil.server("flip").getAsJsonArray("systems").add("evil");
 
         stop("flip2");
-        scene.agents().start("flip2", "flip2", evil);
-        awaitLine(scene.agents().agent("flip"), "evil/captured.*does not offer /usr/bin/touch");
-        scene.crash("flip");
-        scene.host("flip").boot();
-        scene.agents().release("flip");
-        scene.agents().start("flip");
+        fixture.agents().start("flip2", "flip2", evil);
+        awaitLine(fixture.agents().agent("flip"), "evil/captured.*does not offer /usr/bin/touch");
+        fixture.crash("flip");
+        fixture.host("flip").boot();
+        fixture.agents().release("flip");
+        fixture.agents().start("flip");
 
         awaitProblem("flip", "does not offer /usr/bin/touch");
-        assertThat(scene.agents().dataDir("flip").resolve("captured")).doesNotExist();
+        assertThat(fixture.agents().dataDir("flip").resolve("captured")).doesNotExist();
     }
 
     @Test
     void nothingIsAcquiredThatThisHostWouldRefuseToRelease() {
-        ClusterFile next = scene.allUp(Timings.TOLERANT).copy();
+        ClusterFile next = fixture.allUp(Timings.TOLERANT).copy();
         next.json().addProperty("version", 1);
         next.system("more", "ip_up", "/usr/bin/true", "192.168.0.9")
                 .add("config", next.system(ClusterFile.SYSTEM).get("config"));
         next.server("flip").getAsJsonArray("systems").add("more");
 
         stop("flip2");
-        scene.agents().start("flip2", "flip2", next);
+        fixture.agents().start("flip2", "flip2", next);
 
-        awaitLine(scene.agents().agent("flip"), "alive of more/.*does not offer /usr/bin/true");
-        assertThat(scene.lab().timeline().holders("192.168.0.9")).isEmpty();
+        awaitLine(fixture.agents().agent("flip"), "alive of more/.*does not offer /usr/bin/true");
+        assertThat(fixture.lab().timeline().holders("192.168.0.9")).isEmpty();
     }
 
     @Test
     void noFirstClusterIsRecoveredWithAWeakKey() {
-        scene.documented(Timings.SHORT).json().addProperty("key", "secret");
-        Daemon first = scene.agents().start("flip");
-        scene.awaitStatus(
+        fixture.documented(Timings.SHORT).json().addProperty("key", "secret");
+        Daemon first = fixture.agents().start("flip");
+        fixture.awaitStatus(
                 "flip",
                 status ->
                         status.json().getAsJsonObject("agent").get("uptime_ms").getAsLong() > 3000);
 
         Command.attempt(
                 "",
-                Scene.TIMEOUT,
+                ClusterExtension.TIMEOUT,
                 "timeout",
                 "6",
                 Repository.launcher().toString(),
@@ -76,32 +76,32 @@ class SecurityTest {
                 "flip2",
                 "--yes",
                 "-s",
-                scene.agents().socket("flip").toString());
+                fixture.agents().socket("flip").toString());
 
         awaitLine(first, "halted: no new cluster forms");
     }
 
     @Test
     void noNewClusterFormsWithAWeakKey() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.json().addProperty("key", "secret");
         long begun = System.nanoTime();
 
-        scene.agents().startAll();
+        fixture.agents().startAll();
 
         Daemon first = firstToSay(file, "halted: no new cluster forms: .*guessed.*flip keygen");
         assertThat(exitCode(first)).isEqualTo(2);
-        assertThat(scene.lab().timeline().since(begun)).isEmpty();
+        assertThat(fixture.lab().timeline().since(begun)).isEmpty();
     }
 
     /** The stored keys count, and not that of the file. */
     @Test
     void noNewClusterFormsWithAWeakKeyThatWasLeftInDataDir() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
 
         for (String server : file.serverIds()) {
-            Path keys = scene.agents().dataDir(server).resolve("keys");
-            scene.agents().startAfter(server, "echo '[\"secret\"]' >" + keys);
+            Path keys = fixture.agents().dataDir(server).resolve("keys");
+            fixture.agents().startAfter(server, "echo '[\"secret\"]' >" + keys);
         }
 
         firstToSay(file, "halted: no new cluster forms: .*keys has a key that can be guessed");
@@ -114,7 +114,7 @@ class SecurityTest {
                 .until(
                         () ->
                                 file.serverIds().stream()
-                                        .map(scene.agents()::agent)
+                                        .map(fixture.agents()::agent)
                                         .filter(agent -> !agent.lines(pattern).isEmpty())
                                         .findFirst(),
                         Optional::isPresent)
@@ -123,36 +123,36 @@ class SecurityTest {
 
     @Test
     void aFormedClusterStartsWithUnsafeSettingsAndShowsThem() {
-        ClusterFile file = scene.allUp(Timings.TOLERANT);
-        file.serverIds().forEach(scene::crash);
+        ClusterFile file = fixture.allUp(Timings.TOLERANT);
+        file.serverIds().forEach(fixture::crash);
         file.json().addProperty("key", "secret");
-        Command.run("chmod", "777", scene.agents().dataDir("flip").toString());
-        scene.agents().wipeDisk("flip1");
+        Command.run("chmod", "777", fixture.agents().dataDir("flip").toString());
+        fixture.agents().wipeDisk("flip1");
 
-        file.serverIds().forEach(scene::bootAndStart);
+        file.serverIds().forEach(fixture::bootAndStart);
 
-        scene.awaitAllUp();
+        fixture.awaitAllUp();
         awaitProblem("flip1", "can be guessed");
         awaitProblem("flip", "mode 777");
-        Command.run("chmod", "770", scene.agents().dataDir("flip2").toString());
+        Command.run("chmod", "770", fixture.agents().dataDir("flip2").toString());
         ClusterFile next = file.copy();
         next.json().addProperty("key", "a much better key than before");
-        scene.agents().reload("flip2", next);
+        fixture.agents().reload("flip2", next);
         awaitProblem("flip2", "mode 770");
         awaitProblem("flip2", "the old `key` is in force");
-        Daemon doctor = scene.agents().look("flip", "true", "doctor");
+        Daemon doctor = fixture.agents().look("flip", "true", "doctor");
         assertThat(exitCode(doctor)).isEqualTo(1);
         assertThat(doctor.lines(Pattern.compile("fail +configuration"))).hasSize(2);
     }
 
     @Test
     void aNewServerRefusesAnOpenDataDirAndFollowsNoLink() throws IOException {
-        scene.documented(Timings.TOLERANT);
-        Path victim = Files.writeString(scene.agents().folder().resolve("victim"), "precious");
-        Path dataDir = Files.createDirectory(scene.agents().dataDir("flip"));
+        fixture.documented(Timings.TOLERANT);
+        Path victim = Files.writeString(fixture.agents().folder().resolve("victim"), "precious");
+        Path dataDir = Files.createDirectory(fixture.agents().dataDir("flip"));
         Files.createSymbolicLink(dataDir.resolve("trial"), victim);
 
-        Daemon agent = scene.agents().startAfter("flip", "chmod 777 " + dataDir);
+        Daemon agent = fixture.agents().startAfter("flip", "chmod 777 " + dataDir);
 
         awaitLine(agent, "cannot use data_dir.*owner 0, mode 777.*chmod go-w");
         assertThat(exitCode(agent)).isEqualTo(1);
@@ -161,7 +161,7 @@ class SecurityTest {
 
     @Test
     void anOpenFolderOfTheDefaultSocketIsUnsafe() {
-        ClusterFile file = scene.documented(Timings.TOLERANT);
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.json().remove("admin");
         String line =
                 """
@@ -186,46 +186,50 @@ class SecurityTest {
     /** The only port that the kernel would hand out is the agent's own. */
     @Test
     void serversGetSocketsOfTheirOwnOnAHostWithoutAFreePort() {
-        int port = scene.documented(Timings.TOLERANT).server("flip").get("port").getAsInt();
+        int port = fixture.documented(Timings.TOLERANT).server("flip").get("port").getAsInt();
 
-        scene.agents()
+        fixture.agents()
                 .startAfter(
                         "flip",
                         "echo %d %d >/proc/sys/net/ipv4/ip_local_port_range".formatted(port, port));
 
-        await().atMost(Scene.TIMEOUT)
+        await().atMost(ClusterExtension.TIMEOUT)
                 .untilAsserted(
                         () ->
-                                assertThat(scene.host("flip").namespace().run("ss", "-Hun").lines())
+                                assertThat(
+                                                fixture.host("flip")
+                                                        .namespace()
+                                                        .run("ss", "-Hun")
+                                                        .lines())
                                         .hasSize(2));
     }
 
     @Test
     void linksInTheDataDirOfAFormedClusterLeadNowhere() throws IOException {
-        scene.documented(Timings.TOLERANT).driver("ip_driver");
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.documented(Timings.TOLERANT).driver("ip_driver");
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
         stop("flip");
-        Path victim = Files.writeString(scene.agents().folder().resolve("victim"), "precious");
+        Path victim = Files.writeString(fixture.agents().folder().resolve("victim"), "precious");
         for (String name : List.of("trial", "promise.new", "ip_driver.lock")) {
-            Path link = scene.agents().dataDir("flip").resolve(name);
+            Path link = fixture.agents().dataDir("flip").resolve(name);
             Files.deleteIfExists(link);
             Files.createSymbolicLink(link, victim);
         }
 
-        scene.agents().start("flip");
+        fixture.agents().start("flip");
 
-        scene.awaitAllUp();
+        fixture.awaitAllUp();
         assertThat(victim).hasContent("precious");
     }
 
     @Test
     void aStateFileOfAnotherUserIsRefusedAndAHugeOneIsSetAside() {
-        scene.documented(Timings.TOLERANT);
-        Path state = scene.agents().dataDir("flip").resolve("promise");
+        fixture.documented(Timings.TOLERANT);
+        Path state = fixture.agents().dataDir("flip").resolve("promise");
 
         Daemon refusing =
-                scene.agents()
+                fixture.agents()
                         .startAfter(
                                 "flip",
                                 "head -c 50M /dev/urandom >" + state + " && chown 1234 " + state);
@@ -233,7 +237,7 @@ class SecurityTest {
         assertThat(exitCode(refusing)).isEqualTo(1);
 
         Daemon small =
-                scene.agents()
+                fixture.agents()
                         .startAfter(
                                 "flip",
                                 "chown 0 " + state + " && export FLIP_JAVA_OPTIONS=-Xmx24m");
@@ -243,11 +247,11 @@ class SecurityTest {
 
     @Test
     void anAgentWhoseMemoryFillsUpLeavesNoAddressBehind() {
-        ClusterFile huge = scene.documented(Timings.TOLERANT).policy("stop").copy();
-        scene.agents().start("flip");
-        scene.agents().start("flip2");
-        Daemon owner = scene.agents().startAfter("flip1", "export FLIP_JAVA_OPTIONS=-Xmx14m");
-        scene.awaitAllUp();
+        ClusterFile huge = fixture.documented(Timings.TOLERANT).policy("stop").copy();
+        fixture.agents().start("flip");
+        fixture.agents().start("flip2");
+        Daemon owner = fixture.agents().startAfter("flip1", "export FLIP_JAVA_OPTIONS=-Xmx14m");
+        fixture.awaitAllUp();
         long begun = System.nanoTime();
 
         huge.system(
@@ -255,16 +259,16 @@ class SecurityTest {
                 "up",
                 "down",
                 IntStream.range(0, 45_000).mapToObj(Integer::toString).toArray(String[]::new));
-        scene.agents().reload("flip1", huge);
+        fixture.agents().reload("flip1", huge);
 
         assertThat(exitCode(owner)).isEqualTo(3);
-        scene.awaitTable(Scene.FLIP_HAS_BOTH);
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         awaitLine(owner, "released|nothing to release");
-        scene.assertNeverOnTwoSince(begun);
+        fixture.assertNeverOnTwoSince(begun);
     }
 
     private void stop(String host) {
-        Daemon agent = scene.agents().agent(host);
+        Daemon agent = fixture.agents().agent(host);
         agent.signal(Daemon.TERM);
         assertThat(exitCode(agent)).isZero();
     }
@@ -279,7 +283,7 @@ class SecurityTest {
     }
 
     private void awaitProblem(String host, String problem) {
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 host, status -> status.problems().stream().anyMatch(it -> it.contains(problem)));
     }
 

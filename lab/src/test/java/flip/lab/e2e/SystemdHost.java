@@ -33,7 +33,7 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
                         .redirectOutput(log.toFile())
                         .start();
         started = Optional.of(script);
-        await().atMost(Scene.TIMEOUT)
+        await().atMost(ClusterExtension.TIMEOUT)
                 .untilAsserted(() -> assertThat(Files.readAllLines(log)).contains("booting"));
         systemd =
                 script.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
@@ -49,7 +49,7 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
 
     /** Repeats shell commands until they succeed. */
     void awaitSuccess(String commands) {
-        await().atMost(Scene.TIMEOUT).untilAsserted(() -> run(commands));
+        await().atMost(ClusterExtension.TIMEOUT).untilAsserted(() -> run(commands));
     }
 
     /** Writes a file for root alone. */
@@ -65,19 +65,19 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
         }
         Process script = started.orElseThrow();
         script.getOutputStream().close();
-        assertThat(script.waitFor(Scene.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(script.waitFor(ClusterExtension.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private Command.Result attempt(String commands) {
         return Command.attempt(
                 "",
-                Scene.TIMEOUT,
+                ClusterExtension.TIMEOUT,
                 "nsenter",
                 "--all",
                 "--target=" + systemd,
                 "env",
                 "-i",
-                "PATH=" + Ran.usualPath(),
+                "PATH=" + CommandResult.usualPath(),
                 "JAVA_HOME=" + System.getProperty("java.home"),
                 "FLIP_ARCHIVE=no",
                 "sh",

@@ -51,15 +51,15 @@ final class TwoHosts implements AutoCloseable {
     }
 
     private void build() throws IOException {
-        Ran.out("ip", "netns", "add", host);
-        Ran.out("ip", "netns", "add", neighbour);
-        Ran.out(
+        CommandResult.out("ip", "netns", "add", host);
+        CommandResult.out("ip", "netns", "add", neighbour);
+        CommandResult.out(
                 "ip link add v0 netns %s type veth peer name v0 netns %s"
                         .formatted(host, neighbour)
                         .split(" "));
         for (String each : List.of(host, neighbour)) {
-            Ran.out("ip", "-n", each, "link", "set", "lo", "up");
-            Ran.out("ip", "-n", each, "link", "set", "v0", "up");
+            CommandResult.out("ip", "-n", each, "link", "set", "lo", "up");
+            CommandResult.out("ip", "-n", each, "link", "set", "v0", "up");
         }
         onHost("addr", "add", "10.0.0.2/24", "dev", "v0");
         onHost("addr", "add", "2001:db8::2/64", "dev", "v0", "nodad");
@@ -78,30 +78,30 @@ final class TwoHosts implements AutoCloseable {
     private static String ip(String where, String... rest) throws IOException {
         List<String> command = new ArrayList<>(List.of("ip", "-n", where));
         command.addAll(List.of(rest));
-        return Ran.out(command.toArray(String[]::new));
+        return CommandResult.out(command.toArray(String[]::new));
     }
 
-    Ran up(String datum, String config) throws IOException {
+    CommandResult up(String datum, String config) throws IOException {
         return run("ip_up.sh", datum, config);
     }
 
-    Ran down(String datum, String config) throws IOException {
+    CommandResult down(String datum, String config) throws IOException {
         return run("ip_down.sh", datum, config);
     }
 
-    private Ran run(String script, String datum, String config) throws IOException {
+    private CommandResult run(String script, String datum, String config) throws IOException {
         return in(Map.of(), List.of(script(script).toString(), datum, config));
     }
 
     /** Runs a command on the host, with the usual path if none is given. */
-    Ran in(Map<String, String> environment, List<String> command) throws IOException {
+    CommandResult in(Map<String, String> environment, List<String> command) throws IOException {
         Map<String, String> all = new TreeMap<>(environment);
-        all.putIfAbsent("PATH", Ran.usualPath());
+        all.putIfAbsent("PATH", CommandResult.usualPath());
         List<String> there = new ArrayList<>(List.of("/usr/bin/env", "-i"));
         all.forEach((key, value) -> there.add(key + "=" + value));
         there.addAll(command);
         there.addAll(0, List.of("ip", "netns", "exec", host));
-        return Ran.command(Map.of("PATH", Ran.usualPath()), there);
+        return CommandResult.command(Map.of("PATH", CommandResult.usualPath()), there);
     }
 
     /** The addresses of an interface of the host, with their prefixes, but not the kernel's own. */
@@ -142,16 +142,17 @@ final class TwoHosts implements AutoCloseable {
 
     /** Number of processes that still run on the host. */
     int processes() throws IOException {
-        return (int) Ran.out("ip", "netns", "pids", host).lines().count();
+        return (int) CommandResult.out("ip", "netns", "pids", host).lines().count();
     }
 
     @Override
     public void close() throws IOException {
         for (String each : List.of(host, neighbour)) {
             // What was never made cannot be deleted.
-            Ran unused =
-                    Ran.command(
-                            Map.of("PATH", Ran.usualPath()), List.of("ip", "netns", "del", each));
+            CommandResult unused =
+                    CommandResult.command(
+                            Map.of("PATH", CommandResult.usualPath()),
+                            List.of("ip", "netns", "del", each));
         }
     }
 }

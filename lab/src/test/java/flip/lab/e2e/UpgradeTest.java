@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.ALL_UP;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.sim.Mutant;
@@ -25,19 +25,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @NeedsNamespaces
 class UpgradeTest {
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void onlyAddressesOfTheRestartedServerMove(String tools) throws IOException {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
         }
         Path now = Repository.root().resolve("agent/target/flip.jar");
-        Path later = laterVersion(now, scene.agents().folder());
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        Path later = laterVersion(now, fixture.agents().folder());
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
         long begun = System.nanoTime();
 
         for (Path version : List.of(later, now)) {
@@ -46,22 +46,22 @@ class UpgradeTest {
             }
         }
 
-        scene.assertNeverOnTwoSince(begun);
+        fixture.assertNeverOnTwoSince(begun);
     }
 
     private void restart(String server, Path version) {
         long asked = System.nanoTime();
         int votes = votesOnLeaving(server);
-        Daemon before = scene.agents().agent(server);
+        Daemon before = fixture.agents().agent(server);
         before.signal(Daemon.TERM);
         assertThat(before.awaitEnd(TIMEOUT)).isTrue();
-        scene.agents().startAfter(server, "export FLIP_JAR=" + version);
-        scene.awaitAllUp();
+        fixture.agents().startAfter(server, "export FLIP_JAR=" + version);
+        fixture.awaitAllUp();
 
         assertThat(votesOnLeaving(server)).as("a handover, not a timeout").isGreaterThan(votes);
         for (Map.Entry<String, String> each : ALL_UP.entrySet()) {
             if (!each.getValue().equals(server)) {
-                assertThat(scene.lab().timeline().since(asked))
+                assertThat(fixture.lab().timeline().since(asked))
                         .noneMatch(change -> change.address().equals(each.getKey()));
             }
         }
@@ -70,8 +70,8 @@ class UpgradeTest {
     /** Number of votes that the other servers have logged on a graceful stop of this one. */
     private int votesOnLeaving(String server) {
         Pattern leaves = Pattern.compile(server + " leaves, before incarnation");
-        return scene.lab().hosts().others(scene.host(server)).stream()
-                .mapToInt(other -> scene.agents().agent(other.name()).lines(leaves).size())
+        return fixture.lab().hosts().others(fixture.host(server)).stream()
+                .mapToInt(other -> fixture.agents().agent(other.name()).lines(leaves).size())
                 .sum();
     }
 

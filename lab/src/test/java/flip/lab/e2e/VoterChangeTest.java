@@ -26,14 +26,14 @@ class VoterChangeTest {
     private static final List<String> ADDRESSES =
             IntStream.rangeClosed(11, 30).mapToObj(it -> "192.168.0." + it).toList();
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
     private final TreeSet<String> servers = new TreeSet<>(List.of("a", "b", "c"));
 
     @Test
     void noAnswerIsLostOnAnAddressThatStays() throws IOException {
         long begun = System.nanoTime();
-        scene.cluster(List.of("a", "b", "c", "d", "e", "f"), ADDRESSES, this::file);
-        scene.agents().startAll();
+        fixture.cluster(List.of("a", "b", "c", "d", "e", "f"), ADDRESSES, this::file);
+        fixture.agents().startAll();
         awaitEven();
 
         add("d");
@@ -45,10 +45,10 @@ class VoterChangeTest {
         remove("c");
         awaitVoters(3, 2);
 
-        scene.crash("d");
+        fixture.crash("d");
         servers.remove("d");
         awaitEven();
-        scene.assertNeverOnTwoSince(begun);
+        fixture.assertNeverOnTwoSince(begun);
     }
 
     private ClusterFile file(Hosts hosts) {
@@ -63,10 +63,10 @@ class VoterChangeTest {
         long from = System.nanoTime();
         String at = servers.last();
 
-        scene.ask(at, "server", "add", id, scene.host(id).ip() + ":" + ClusterFile.PORT);
-        scene.ask(at, "config", "--save");
-        String saved = Files.readString(scene.agents().folder().resolve(at + ".json"));
-        scene.agents().start(id, id, ClusterFile.of(saved));
+        fixture.ask(at, "server", "add", id, fixture.host(id).ip() + ":" + ClusterFile.PORT);
+        fixture.ask(at, "config", "--save");
+        String saved = Files.readString(fixture.agents().folder().resolve(at + ".json"));
+        fixture.agents().start(id, id, ClusterFile.of(saved));
         servers.add(id);
 
         awaitEven();
@@ -79,10 +79,10 @@ class VoterChangeTest {
         long from = System.nanoTime();
         servers.remove(id);
 
-        scene.ask(servers.last(), "server", "remove", id);
+        fixture.ask(servers.last(), "server", "remove", id);
         awaitEven();
-        scene.agents().agent(id).signal(Daemon.TERM);
-        assertThat(scene.agents().agent(id).awaitEnd(Scene.TIMEOUT)).isTrue();
+        fixture.agents().agent(id).signal(Daemon.TERM);
+        assertThat(fixture.agents().agent(id).awaitEnd(ClusterExtension.TIMEOUT)).isTrue();
 
         assertOnlyMoved(its, from);
     }
@@ -91,16 +91,16 @@ class VoterChangeTest {
         JsonElement all =
                 JsonParser.parseString(
                         "{need: %d, have: %d, voters: %2$d}".formatted(quorum, voters));
-        scene.awaitStatus(servers.last(), status -> status.json().get("quorum").equals(all));
+        fixture.awaitStatus(servers.last(), status -> status.json().get("quorum").equals(all));
     }
 
     private Map<String, String> table() {
-        return scene.lab().timeline().table(Set.copyOf(ADDRESSES));
+        return fixture.lab().timeline().table(Set.copyOf(ADDRESSES));
     }
 
     /** Waits until the servers have all addresses, each its share, and until they answer. */
     private void awaitEven() {
-        await().atMost(Scene.TIMEOUT)
+        await().atMost(ClusterExtension.TIMEOUT)
                 .untilAsserted(
                         () -> {
                             List<String> owners = List.copyOf(table().values());
@@ -112,20 +112,20 @@ class VoterChangeTest {
                                                     assertThat(Collections.frequency(owners, it))
                                                             .isBetween(share, share + 1));
                         });
-        table().forEach(scene::awaitAnswer);
+        table().forEach(fixture::awaitAnswer);
     }
 
     private void assertOnlyMoved(Set<String> moved, long from) {
         long to = System.nanoTime();
-        scene.assertNothingMovesFor(Duration.ofSeconds(1)); // Late answers come in meanwhile.
+        fixture.assertNothingMovesFor(Duration.ofSeconds(1)); // Late answers come in meanwhile.
         List<String> staying = ADDRESSES.stream().filter(it -> !moved.contains(it)).toList();
-        assertThat(scene.lab().timeline().since(from)).hasSize(2 * moved.size());
+        assertThat(fixture.lab().timeline().since(from)).hasSize(2 * moved.size());
 
         // The client asks the addresses in their order, again and again.
         TreeMap<Long, String> asked = new TreeMap<>();
         for (String address : staying) {
-            for (Answers.Answer it :
-                    scene.lab().answers().between(address, from, System.nanoTime())) {
+            for (ClientResponses.Answer it :
+                    fixture.lab().answers().between(address, from, System.nanoTime())) {
                 asked.put(it.askedAt(), address);
             }
         }

@@ -29,7 +29,7 @@ class WatchAnnouncementsTest {
     @TempDir private Path folder;
     private Laboratory lab;
     private Sniffer sniffer;
-    private final List<SpokenDriver> watches = new ArrayList<>();
+    private final List<DriverSession> watches = new ArrayList<>();
 
     @BeforeEach
     void build() {
@@ -39,7 +39,7 @@ class WatchAnnouncementsTest {
 
     @AfterEach
     void remove() {
-        watches.forEach(SpokenDriver::close);
+        watches.forEach(DriverSession::close);
         sniffer.close();
         lab.close();
     }
@@ -47,14 +47,14 @@ class WatchAnnouncementsTest {
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void theWatchAnnouncesWithALeaseAndAgainWithTheNextOne(String held) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
+        DriverSession watch = watch(Duration.ofDays(1));
         holds(held);
         watch.say("watch ip " + held + " " + ON_ETH0, "announce");
         watch.awaitHeard();
         assertThat(announcement(held, A_WHILE)).isEmpty();
 
         watch.say("renew " + A_WHILE.toMillis());
-        assertThat(announcement(held, SpokenDriver.TIMEOUT)).as("leave is there").isPresent();
+        assertThat(announcement(held, DriverSession.TIMEOUT)).as("leave is there").isPresent();
         assertThat(announcement(held, A_WHILE.multipliedBy(2))).as("once").isEmpty();
 
         watch.say("announce");
@@ -62,57 +62,57 @@ class WatchAnnouncementsTest {
         assertThat(announcement(held, A_WHILE)).as("leave is over").isEmpty();
 
         watch.say("renew 60000");
-        assertThat(announcement(held, SpokenDriver.TIMEOUT)).as("leave is back").isPresent();
+        assertThat(announcement(held, DriverSession.TIMEOUT)).as("leave is back").isPresent();
         watch.say("renew 60000");
         watch.awaitHeard();
         assertThat(announcement(held, A_WHILE)).as("it was there").isEmpty();
 
         watch.say("announce");
-        assertThat(announcement(held, SpokenDriver.TIMEOUT)).as("as it is told").isPresent();
+        assertThat(announcement(held, DriverSession.TIMEOUT)).as("as it is told").isPresent();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void theWatchDefendsWithoutALeaseToo(String held) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
+        DriverSession watch = watch(Duration.ofDays(1));
         holds(held);
         watch.say("watch ip " + held + " " + ON_ETH0, "defend ip " + held);
 
-        assertThat(announcement(held, SpokenDriver.TIMEOUT)).isPresent();
+        assertThat(announcement(held, DriverSession.TIMEOUT)).isPresent();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void theWatchAnnouncesHeldAddressesForEver(String held) {
-        SpokenDriver watch = watch(Duration.ofMillis(100));
+        DriverSession watch = watch(Duration.ofMillis(100));
         holds(held);
         watch.say("renew 60000", "watch ip " + held + " " + ON_ETH0);
         for (int times = 0; times < 5; times++) {
-            assertThat(announcement(held, SpokenDriver.TIMEOUT)).isPresent();
+            assertThat(announcement(held, DriverSession.TIMEOUT)).isPresent();
         }
 
         one().namespace().ip("addr", "del", held, "dev", Host.INTERFACE);
-        long deadline = System.nanoTime() + SpokenDriver.TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + DriverSession.TIMEOUT.toNanos();
         while (announcement(held, A_WHILE).isPresent()) { // What was on its way.
             assertThat(System.nanoTime()).as("it ends").isLessThan(deadline);
         }
 
         holds(held);
-        assertThat(announcement(held, SpokenDriver.TIMEOUT)).isPresent();
+        assertThat(announcement(held, DriverSession.TIMEOUT)).isPresent();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1000", "\"1 s\"", "\"0.02min\""})
     void refreshSetsThePauseBetweenAnnouncements(String refresh) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
+        DriverSession watch = watch(Duration.ofDays(1));
         holds(ADDRESS);
         String config = "{\"interface\": \"eth0\", \"announce\": {\"refresh\": " + refresh + "}}";
 
         watch.say("renew 60000", "watch ip " + ADDRESS + " " + config);
 
-        long first = announcement(ADDRESS, SpokenDriver.TIMEOUT).orElseThrow().at();
-        assertThat(announcement(ADDRESS, SpokenDriver.TIMEOUT)).isPresent();
-        long third = announcement(ADDRESS, SpokenDriver.TIMEOUT).orElseThrow().at();
+        long first = announcement(ADDRESS, DriverSession.TIMEOUT).orElseThrow().at();
+        assertThat(announcement(ADDRESS, DriverSession.TIMEOUT)).isPresent();
+        long third = announcement(ADDRESS, DriverSession.TIMEOUT).orElseThrow().at();
         assertThat(Duration.ofNanos(third - first)).isGreaterThan(Duration.ofSeconds(1));
     }
 
@@ -120,7 +120,7 @@ class WatchAnnouncementsTest {
     @ParameterizedTest
     @CsvSource({"'{}', 190", "'{\"per_second\": 10}', 950"})
     void manyAreAnnouncedAtAPace(String announce, int leastMillis) {
-        SpokenDriver watch = watch(Duration.ofDays(1));
+        DriverSession watch = watch(Duration.ofDays(1));
         String config = "{\"interface\": \"eth0\", \"announce\": " + announce + "}";
         List<String> all = new ArrayList<>();
         for (int each = 100; each < 120; each++) {
@@ -129,7 +129,7 @@ class WatchAnnouncementsTest {
             watch.say("watch ip 192.168.0." + each + " " + config);
         }
         watch.awaitHeard();
-        String hardware = Stranger.hardware(one());
+        String hardware = RivalHost.hardware(one());
 
         long requested = System.nanoTime();
         watch.say("renew 60000", "announce");
@@ -144,7 +144,7 @@ class WatchAnnouncementsTest {
                                                             frame.announces(
                                                                     InetAddresses.forString(each),
                                                                     hardware)),
-                                    SpokenDriver.TIMEOUT)
+                                    DriverSession.TIMEOUT)
                             .orElseThrow();
             moments.add(next.at());
         }
@@ -162,7 +162,7 @@ class WatchAnnouncementsTest {
     }
 
     /** A watch that announces by itself after that pause, instead of after ten seconds. */
-    private SpokenDriver watch(Duration pause) {
+    private DriverSession watch(Duration pause) {
         String changed =
                 """
                 package Changed;
@@ -182,8 +182,8 @@ class WatchAnnouncementsTest {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
-        SpokenDriver watch =
-                SpokenDriver.watch(one(), Map.of("PERL5OPT", "-I" + folder + " -MChanged"));
+        DriverSession watch =
+                DriverSession.watch(one(), Map.of("PERL5OPT", "-I" + folder + " -MChanged"));
         watches.add(watch);
         assertThat(watch.next()).isEqualTo("hello 1");
         return watch;
@@ -191,6 +191,6 @@ class WatchAnnouncementsTest {
 
     private Optional<Sniffer.Frame> announcement(String of, Duration limit) {
         return sniffer.awaitAnnouncement(
-                InetAddresses.forString(of), Stranger.hardware(one()), limit);
+                InetAddresses.forString(of), RivalHost.hardware(one()), limit);
     }
 }

@@ -26,18 +26,18 @@ class WatchTest {
     private static final Duration A_WHILE = Duration.ofMillis(700);
 
     private Laboratory lab;
-    private Stranger stranger;
-    private final List<SpokenDriver> watches = new ArrayList<>();
+    private RivalHost stranger;
+    private final List<DriverSession> watches = new ArrayList<>();
 
     @BeforeEach
     void build() {
         lab = Laboratory.open(List.of("one", "other"), List.of(ADDRESS), Duration.ofMillis(50));
-        stranger = new Stranger(lab.host("other"));
+        stranger = new RivalHost(lab.host("other"));
     }
 
     @AfterEach
     void remove() {
-        watches.forEach(SpokenDriver::close);
+        watches.forEach(DriverSession::close);
         lab.close();
     }
 
@@ -45,15 +45,15 @@ class WatchTest {
         return lab.host("one");
     }
 
-    private SpokenDriver start(Map<String, String> environment) {
-        SpokenDriver watch = SpokenDriver.watch(one(), environment);
+    private DriverSession start(Map<String, String> environment) {
+        DriverSession watch = DriverSession.watch(one(), environment);
         watches.add(watch);
         assertThat(watch.next()).isEqualTo("hello 1");
         return watch;
     }
 
-    private SpokenDriver watching(String address) {
-        SpokenDriver watch = start(Map.of());
+    private DriverSession watching(String address) {
+        DriverSession watch = start(Map.of());
         watch.say("watch ip " + address + " " + ON_ETH0);
         watch.awaitHeard();
         return watch;
@@ -71,7 +71,7 @@ class WatchTest {
     @Test
     void routesOfAnAddressArePutBack() {
         holds(ADDRESS + "/24");
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
 
         watch.say(
                 "watch ip "
@@ -88,7 +88,7 @@ class WatchTest {
 
     @Test
     void theWatchSaysHello() {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
 
         watch.say("echo");
 
@@ -98,7 +98,7 @@ class WatchTest {
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void aRivalIsReported(String held) {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
         watch.say("watch my%20ip " + held + " " + ON_ETH0);
         watch.awaitHeard();
 
@@ -118,7 +118,7 @@ class WatchTest {
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void aRepeatedClaimIsReportedLater(String held) {
-        SpokenDriver watch = watching(held);
+        DriverSession watch = watching(held);
         stranger.claims(address(held));
         String report = watch.next();
 
@@ -132,7 +132,7 @@ class WatchTest {
     @ParameterizedTest
     @CsvSource({ADDRESS + ", lo", SIX + ", " + Host.INTERFACE})
     void aSilentRivalIsReported(String held, String place) {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
         holds(held);
         lab.host("other").namespace().ip("addr", "add", held, "dev", place, "nodad");
 
@@ -145,7 +145,7 @@ class WatchTest {
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void aMachineThatKeepsAnAddressIsNamedToWhoeverAsks(String wanted) {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
         watch.say("ask my%20ip " + wanted + " " + ON_ETH0);
         assertThat(watch.next()).isEqualTo("free my%20ip " + wanted);
 
@@ -168,9 +168,9 @@ class WatchTest {
     void ownAnnouncementsThatComeBackAreNoRival(String held) {
         one().namespace().ip("link", "add", "v1", "type", "veth", "peer", "name", "v2");
         String another = one().namespace().run("cat", "/sys/class/net/v2/address").strip();
-        SpokenDriver watch = watching(held);
+        DriverSession watch = watching(held);
 
-        stranger.claims(address(held), Stranger.hardware(one()));
+        stranger.claims(address(held), RivalHost.hardware(one()));
         stranger.claims(address(held), another);
         stranger.claims(address("192.168.0.77"));
         stranger.claims(address(held), "02:00:00:00:00:99");
@@ -180,7 +180,7 @@ class WatchTest {
 
     @Test
     void ofManyRivalsSomeAreReported() {
-        SpokenDriver watch = watching(ADDRESS);
+        DriverSession watch = watching(ADDRESS);
 
         long begun = System.nanoTime();
         for (int each = 10; each < 60; each++) {
@@ -198,7 +198,7 @@ class WatchTest {
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
     void anAddressTakenOffItsInterfaceIsReportedOnce(String held) {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
         holds(held);
         watch.say("watch my%20ip " + held + " " + ON_ETH0, "watch other 192.168.0.77 " + ON_ETH0);
         assertThat(watch.nextWithin(A_WHILE)).as("it is there, the other never was").isEmpty();
@@ -215,7 +215,7 @@ class WatchTest {
 
     @Test
     void anAddressThatTheKernelCallsADuplicateIsGone() {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
         holds(SIX);
         watch.say("watch ip " + SIX + " " + ON_ETH0);
         assertThat(watch.nextWithin(A_WHILE)).as("it is there").isEmpty();
@@ -235,7 +235,7 @@ class WatchTest {
     void anInterfaceThatGoesAndComesIsHeardAgain() {
         Netns namespace = one().namespace();
         namespace.ip("link", "add", "v1", "type", "veth", "peer", "name", "v2");
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
         watch.say("watch ip 10.7.0.1 {\"interface\": \"v1\"}");
         watch.awaitHeard();
 
@@ -247,7 +247,7 @@ class WatchTest {
     }
 
     /** The line after one or more that say that an interface has changed. */
-    private static String afterLinks(SpokenDriver watch) {
+    private static String afterLinks(DriverSession watch) {
         String line = watch.next();
         assertThat(line).isEqualTo("links");
         while (line.equals("links")) {
@@ -260,7 +260,7 @@ class WatchTest {
     @Test
     void anInterfaceThatChangesIsReportedBeforeAnyAddressIsHere() {
         Netns namespace = one().namespace();
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
 
         namespace.ip("link", "add", "v1", "type", "veth", "peer", "name", "v2");
 
@@ -269,7 +269,7 @@ class WatchTest {
 
     @Test
     void anImpossibleRequestIsRefusedInOneLine() {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
 
         watch.say("watch ip 10.7.0.1 {\"interface\": \"nowhere\"}");
         assertThat(watch.next()).startsWith("refused watch ip 10.7.0.1").contains("nowhere");
@@ -284,7 +284,7 @@ class WatchTest {
 
     @Test
     void theWatchEndsWithItsInputAndNotBefore() {
-        SpokenDriver watch = start(Map.of());
+        DriverSession watch = start(Map.of());
         watch.signal(Daemon.TERM);
         watch.awaitHeard();
 

@@ -1,8 +1,8 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.SECOND;
-import static flip.lab.e2e.Scene.TIMEOUT;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,11 +36,11 @@ class WillBesideScriptsTest {
 
     private static final Pattern DOWN = Pattern.compile("flip1 goes down, its incarnation");
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aServerThatHoldsByScriptsTooIsTakenOverFromOnlyWhenItsLeaseIsOver() {
-        scene.cluster(
+        fixture.cluster(
                 List.of("flip", "flip1", "flip2"),
                 List.of(FIRST, SECOND),
                 hosts -> {
@@ -49,31 +49,31 @@ class WillBesideScriptsTest {
                     scripted(file, "flip1");
                     return file.driver("ip_driver");
                 });
-        scene.agents().startAll();
+        fixture.agents().startAll();
         awaitBothOnFirst();
 
-        scene.agents().agent("flip1").kill();
+        fixture.agents().agent("flip1").kill();
 
         awaitTaken("flip2");
-        assertThat(scene.agents().agent("flip1").lines(WILL_IS_OUT)).isEmpty();
+        assertThat(fixture.agents().agent("flip1").lines(WILL_IS_OUT)).isEmpty();
     }
 
     @Test
     void aWillIsTakenBackBeforeAScriptRaisesAndGivenAgainAfterwards() {
-        scene.cluster(
+        fixture.cluster(
                 List.of("flip", "flip1", "flip2", "other"),
                 List.of(FIRST, SECOND),
                 WillBesideScriptsTest::withAnother);
-        scene.agents().startAll();
-        scene.awaitTable(Map.of(FIRST, "flip1", SECOND, "other"));
+        fixture.agents().startAll();
+        fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, "other"));
         awaitUp("flip", "flip1", "flip2", "other");
-        Daemon agent = scene.agents().agent("flip1");
+        Daemon agent = fixture.agents().agent("flip1");
         awaitMore(agent, WILL_IS_OUT, 0);
 
         crashOther(agent);
         int out = agent.lines(WILL_IS_OUT).size();
-        scene.bootAndStart("other");
-        scene.awaitTable(Map.of(FIRST, "flip1", SECOND, "other"));
+        fixture.bootAndStart("other");
+        fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, "other"));
         awaitMore(agent, WILL_IS_OUT, out);
 
         crashOther(agent);
@@ -84,7 +84,7 @@ class WillBesideScriptsTest {
 
     private void crashOther(Daemon agent) {
         int back = agent.lines(WILL_IS_BACK).size();
-        scene.crash("other");
+        fixture.crash("other");
         awaitBothOnFirst();
         assertThat(agent.lines(WILL_IS_BACK)).hasSizeGreaterThan(back);
     }
@@ -114,8 +114,8 @@ class WillBesideScriptsTest {
     }
 
     private void awaitBothOnFirst() {
-        scene.awaitTable(Map.of(FIRST, "flip1", SECOND, "flip1"));
-        scene.awaitStatus(
+        fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, "flip1"));
+        fixture.awaitStatus(
                 "flip1",
                 status ->
                         status.leased()
@@ -126,7 +126,7 @@ class WillBesideScriptsTest {
 
     private void awaitUp(String... servers) {
         for (String asked : servers) {
-            scene.awaitStatus(
+            fixture.awaitStatus(
                     asked,
                     status ->
                             List.of(servers).stream().map(status::stateOf).allMatch("up"::equals));
@@ -141,14 +141,14 @@ class WillBesideScriptsTest {
      * The driver has given back what it had and another server has that; what the script raised is
      * still there, and nobody was told otherwise.
      */
-    private void awaitTaken(String witness) {
-        scene.awaitTable(Map.of(FIRST, "flip", SECOND, "flip1"));
-        for (String each : List.of("flip", witness)) {
-            scene.awaitStatus(each, status -> status.stateOf("flip1").equals("down"));
+    private void awaitTaken(String stepObserver) {
+        fixture.awaitTable(Map.of(FIRST, "flip", SECOND, "flip1"));
+        for (String each : List.of("flip", stepObserver)) {
+            fixture.awaitStatus(each, status -> status.stateOf("flip1").equals("down"));
         }
         List<String> said =
-                List.of("flip", witness).stream()
-                        .map(each -> scene.agents().agent(each))
+                List.of("flip", stepObserver).stream()
+                        .map(each -> fixture.agents().agent(each))
                         .flatMap(agent -> agent.lines().stream())
                         .toList();
         assertThat(said).anyMatch(DOWN.asPredicate()).noneMatch(LEAVES.asPredicate());

@@ -1,7 +1,7 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.Scene.FIRST;
-import static flip.lab.e2e.Scene.SECOND;
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -14,46 +14,46 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WrongAddressTest {
     private static final String SIX = "fd00:90::51";
 
-    @RegisterExtension private final Scene scene = new Scene();
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void eachIsAProblemOnItsHost() {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        scene.cluster(servers, List.of(FIRST, SECOND), WrongAddressTest::file);
-        scene.host("flip1").namespace().ip("route", "del", Hosts.SERVICE_NET6);
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.cluster(servers, List.of(FIRST, SECOND), WrongAddressTest::file);
+        fixture.host("flip1").namespace().ip("route", "del", Hosts.SERVICE_NET6);
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
 
         awaitProblem("flip1", "six/" + SIX + " may answer nobody");
-        scene.host("flip1")
+        fixture.host("flip1")
                 .namespace()
                 .ip("route", "add", Hosts.SERVICE_NET6, "dev", Host.INTERFACE);
-        scene.awaitStatus("flip1", status -> !isProblem(status, "may answer nobody"));
+        fixture.awaitStatus("flip1", status -> !isProblem(status, "may answer nobody"));
 
-        Netns owner = scene.host("flip1").namespace();
+        Netns owner = fixture.host("flip1").namespace();
         owner.ip("link", "add", "$(id)", "type", "bridge");
         owner.ip("address", "add", FIRST + "/32", "dev", "$(id)");
         awaitProblem("flip1", FIRST + " is on interface $(id) of this host, too");
         awaitProblem("flip1", "run `ip address del " + FIRST + " dev '$(id)'`");
 
         // As on the servers behind a load balancer, where nobody has set arp_ignore.
-        Netns standby = scene.host("flip2").namespace();
+        Netns standby = fixture.host("flip2").namespace();
         standby.ip("address", "add", FIRST + "/32", "dev", "lo");
         awaitProblem("flip2", FIRST + " is on interface lo of this host, too");
         standby.ip("address", "del", FIRST + "/32", "dev", "lo");
 
         // As keepalived does it, if somebody left it running.
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip",
                 status -> {
-                    scene.host("flip")
+                    fixture.host("flip")
                             .namespace()
                             .ip("address", "replace", FIRST + "/24", "dev", Host.INTERFACE);
                     return isProblem(status, "another program puts it on this host again");
                 });
 
         // As a network manager does it.
-        scene.awaitStatus(
+        fixture.awaitStatus(
                 "flip1",
                 status -> {
                     owner.ip("address", "flush", "dev", Host.INTERFACE, "to", FIRST);
@@ -64,12 +64,12 @@ class WrongAddressTest {
     /** Otherwise the next failover would be the first to show it. */
     @Test
     void aScriptThatNoLongerStartsIsAProblemBeforeItIsNeeded() {
-        ClusterFile file = scene.documented(Timings.TOLERANT).policy("stop");
-        String down = scene.script("down", "#!/bin/sh\n", "rwxr-xr-x");
-        file.system("job", scene.script("up", "#!/bin/sh\n", "rwxr-xr-x"), down, "a");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
+        String down = fixture.script("down", "#!/bin/sh\n", "rwxr-xr-x");
+        file.system("job", fixture.script("up", "#!/bin/sh\n", "rwxr-xr-x"), down, "a");
         file.server("flip1").getAsJsonArray("systems").add("job");
-        scene.agents().startAll();
-        scene.awaitAllUp();
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
 
         Command.run("chmod", "o+w", down);
 
@@ -77,7 +77,7 @@ class WrongAddressTest {
     }
 
     private void awaitProblem(String host, String problem) {
-        scene.awaitStatus(host, status -> isProblem(status, problem));
+        fixture.awaitStatus(host, status -> isProblem(status, problem));
     }
 
     private static boolean isProblem(AgentStatus status, String problem) {

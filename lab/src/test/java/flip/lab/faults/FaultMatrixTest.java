@@ -28,21 +28,21 @@ class FaultMatrixTest {
         "'link cut one way, 4 servers', STOP_DRIVER",
     })
     void nothingIsOnTwoServersAndAllIsAsItWasInTheEnd(String name, Setup setup) {
-        Cell cell =
-                Cells.all(SCALE).stream()
+        FaultScenario scenario =
+                FaultScenarios.all(SCALE).stream()
                         .filter(each -> each.name().equals(name))
                         .findFirst()
                         .orElseThrow();
-        assertThat(cell.preparation().whyNot()).isEmpty();
+        assertThat(scenario.preparation().whyNot()).isEmpty();
 
-        try (Testbed testbed = Testbed.open(cell, setup)) {
-            Measured measured =
-                    CellRun.of(testbed, cell, setup, 1, new SplittableRandom(1)).measured();
+        try (Testbed testbed = Testbed.open(scenario, setup)) {
+            RunMetrics measured =
+                    ScenarioRun.of(testbed, scenario, setup, 1, new SplittableRandom(1)).measured();
 
-            if (cell.allowed().apply(setup) == Allowed.NOTHING) {
-                assertThat(measured.values().get(Measure.PLUMBED)).isZero();
+            if (scenario.allowed().apply(setup) == AllowedOverlap.NOTHING) {
+                assertThat(measured.values().get(Metric.PLUMBED)).isZero();
             }
-            assertThat(measured.values().get(Measure.ANSWERING)).isZero();
+            assertThat(measured.values().get(Metric.ANSWERING)).isZero();
         }
     }
 }

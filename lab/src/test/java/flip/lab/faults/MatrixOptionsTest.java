@@ -9,13 +9,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MatrixOptionsTest {
-    private final Cell crash = Cells.all(Scale.WHOLE).get(0);
+    private final FaultScenario crash = FaultScenarios.all(Scale.WHOLE).get(0);
 
     @Test
     void withoutWordsEverythingIsMeasuredAndGoesToTheDocs() {
         MatrixOptions options = MatrixOptions.read();
 
-        assertThat(Cells.all(options.scale())).allMatch(options::wants);
+        assertThat(FaultScenarios.all(options.scale())).allMatch(options::wants);
         assertThat(options.runsOf(crash)).isEqualTo(20);
         assertThat(options.setups()).containsExactly(Setup.values());
         assertThat(options.out()).endsWithRaw(Path.of("docs/internals/faults.md"));
@@ -25,7 +25,7 @@ class MatrixOptionsTest {
     void oneCellGoesToTheDocsToo() {
         MatrixOptions options = MatrixOptions.read("--cell", "crash", "--seed", "-7", "--resume");
 
-        assertThat(Cells.all(options.scale())).filteredOn(options::wants).hasSize(1);
+        assertThat(FaultScenarios.all(options.scale())).filteredOn(options::wants).hasSize(1);
         assertThat(options.seed()).hasValue(-7L);
         assertThat(options.atATime()).isEqualTo(1);
         assertThat(options.resume()).isTrue();

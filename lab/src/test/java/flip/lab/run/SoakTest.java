@@ -24,7 +24,7 @@ class SoakTest {
     private List<Report> soak(String more) throws InterruptedException {
         String line = "--hours 1 --servers 3 --chaos 60 --folder " + folder + more;
         PrintStream printer = new PrintStream(out, true, StandardCharsets.UTF_8);
-        return new Soak(printer, Wishes.read(line.split(" ")), violated::add)
+        return new Soak(printer, SimOptions.read(line.split(" ")), violated::add)
                 .run(Duration.ofMillis(1));
     }
 

@@ -13,14 +13,15 @@ class DetourTest {
     /** I8, seed 1400001022: pings to silent members had used up all relayed pings of a period. */
     @Test
     void silentMembersLeaveRelaysForOneThatAnswers() {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(9, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(9, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"),
+                        Rules.ALL);
         stage.part("a", "i", true);
         stage.run(5_000);
 
         // They stay up, because all others reach them. Their answers to a get lost on every way.
-        List<ServerId> silent = SimStage.ids("bcde");
+        List<ServerId> silent = SimFixture.ids("bcde");
         ServerId a = new ServerId("a");
         stage.cluster()
                 .network()
@@ -31,8 +32,8 @@ class DetourTest {
                                             ? relay.target()
                                             : to;
                             return silent.contains(from) && target.equals(a)
-                                    ? Network.Fate.DROP
-                                    : Network.Fate.DELIVER;
+                                    ? Network.Delivery.DROP
+                                    : Network.Delivery.DELIVER;
                         });
         stage.run(30_000);
 

@@ -14,9 +14,10 @@ import org.junit.jupiter.api.Test;
 class DrivenLeaseTest {
     private static final Timing LONG_GUARD = Swarm.timing(100, 1000, 500, 0, 3);
 
-    private final SimStage stage =
-            SimStage.with(
-                    SimStage.driven(SimStage.layout(3, 3, LONG_GUARD, "x", "y", "z")), Rules.ALL);
+    private final SimFixture stage =
+            SimFixture.with(
+                    SimFixture.driven(SimFixture.simConfig(3, 3, LONG_GUARD, "x", "y", "z")),
+                    Rules.ALL);
     private final SimHost owner = stage.host("a");
 
     DrivenLeaseTest() {
@@ -61,7 +62,7 @@ class DrivenLeaseTest {
      */
     @Test
     void anAcquisitionBeforeASleepIsReportedBeforeALoss() {
-        SimStage alone = SimStage.with(SimStage.driven(freezing()), Rules.ALL);
+        SimFixture alone = SimFixture.with(SimFixture.driven(freezing()), Rules.ALL);
         SimHost host = alone.host("a");
         host.crash();
         host.start();
@@ -97,14 +98,14 @@ class DrivenLeaseTest {
     }
 
     /** One server, under {@code freeze}. */
-    private static Layout freezing() {
-        Layout stopping = SimStage.layout(1, 1, LONG_GUARD, "x");
+    private static SimConfig freezing() {
+        SimConfig stopping = SimFixture.simConfig(1, 1, LONG_GUARD, "x");
         SystemSpec system =
-                SimStage.system(
+                SimFixture.system(
                         "keep",
                         SystemSpec.NoQuorumPolicy.FREEZE,
                         stopping.systems().get(0).servers(),
                         ImmutableList.of(Swarm.group("x")));
-        return Layout.of(1, LONG_GUARD, stopping.servers(), ImmutableList.of(system));
+        return SimConfig.of(1, LONG_GUARD, stopping.servers(), ImmutableList.of(system));
     }
 }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class FullDiskTest {
     private static final Timing TIMING = Swarm.timing(1000, 1500, 375, 0, 3);
 
-    private final SimStage stage =
-            SimStage.with(SimStage.layout(3, 3, TIMING, "x", "y", "z"), Rules.ALL);
+    private final SimFixture stage =
+            SimFixture.with(SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"), Rules.ALL);
 
     /** It once kept its place, and nobody had its data, until systemd killed it. */
     @Test
@@ -26,7 +26,7 @@ class FullDiskTest {
     @Test
     void itEndsWhenItHoldsNothing() {
         stage.host("b").crash();
-        stage.settle(SimStage.ids("ac"));
+        stage.settle(SimFixture.ids("ac"));
         stage.host("b").disk().stall(Duration.ofHours(1).toNanos());
         stage.host("b").start();
         stage.run(100);
@@ -39,7 +39,7 @@ class FullDiskTest {
         stage.host("b").deliver(new Event.Leave());
         long millis = 0;
         while (stage.host("b").isRunning()
-                || stage.cluster().checks().noLoss().missing(SimStage.ids("ac")).isPresent()) {
+                || stage.cluster().checks().noLoss().missing(SimFixture.ids("ac")).isPresent()) {
             stage.run(1);
             millis++;
             assertThat(millis).as("milliseconds").isLessThan(60_000);

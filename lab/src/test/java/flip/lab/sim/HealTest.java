@@ -29,7 +29,7 @@ class HealTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 90, 180, 270, 360, 450, 540, 630, 720, 810, 900, 990})
     void allIsInItsPlaceSoonAfterATotalPartition(int phase) {
-        SimStage stage = SimStage.with(SimStage.layout(3, 2, TIMING, "x", "y"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), Rules.ALL);
         stage.run(5_000 + phase);
 
         partition(stage, true);
@@ -49,20 +49,20 @@ class HealTest {
     @ParameterizedTest
     @ValueSource(ints = {300, 600, 900, 1200, 1500, 1800, 2100, 2400, 2700, 3000})
     void packetsThatWereKeptDuringTheCutDoNotDelayThat(int keptFor) {
-        SimStage stage = SimStage.with(SimStage.layout(3, 2, TIMING, "x", "y"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), Rules.ALL);
         Network network = stage.cluster().network();
         stage.run(5_000);
-        network.judge((from, to, message) -> Network.Fate.DROP);
+        network.judge((from, to, message) -> Network.Delivery.DROP);
         stage.run(6_000);
         List<Runnable> kept = new ArrayList<>();
         network.judge(
                 (from, to, message) -> {
                     kept.add(() -> network.send(from, to, message));
-                    return Network.Fate.DROP;
+                    return Network.Delivery.DROP;
                 });
         stage.run(keptFor);
 
-        network.judge((from, to, message) -> Network.Fate.DELIVER);
+        network.judge((from, to, message) -> Network.Delivery.DELIVER);
         kept.forEach(Runnable::run);
         stage.run(REPEAT.plus(TAKING).toMillis());
 
@@ -72,7 +72,7 @@ class HealTest {
     /** Its grant is missing, too. Asking for that would cost each server some pings a second. */
     @Test
     void aVoterThatIsDownIsPingedOnceInAPeriod() {
-        SimStage stage = SimStage.with(SimStage.layout(3, 2, TIMING, "x", "y"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), Rules.ALL);
         stage.run(5_000);
         stage.cluster().turnOff(stage.host("c").id());
         stage.run(5_000);
@@ -85,14 +85,14 @@ class HealTest {
                             if (to.value().equals("c")) {
                                 pings.add(message);
                             }
-                            return Network.Fate.DELIVER;
+                            return Network.Delivery.DELIVER;
                         });
         stage.run(10 * TIMING.gossipInterval().toMillis());
 
         assertThat(pings).hasSizeBetween(18, 22);
     }
 
-    private static void partition(SimStage stage, boolean cut) {
+    private static void partition(SimFixture stage, boolean cut) {
         stage.part("a", "bc", cut);
         stage.part("b", "c", cut);
     }

@@ -65,7 +65,8 @@ class LostDiskControlsTest {
 
     /** Servers b and c lost their disks, and their file is older than the cluster. */
     private static Optional<String> twoBringAnOldFile() {
-        SimStage stage = SimStage.with(SimStage.layout(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
+        SimFixture stage =
+                SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
         return stage.violatedBy(
                         () -> {
                             stage.part("ade", "bc", true);
@@ -90,9 +91,9 @@ class LostDiskControlsTest {
      * from c, and then b is cut off.
      */
     private static Optional<String> aVoterReadsItsStateFromAnother() {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.withOnlooker(SimStage.layout(4, 3, TIMING, "x", "y", "z")),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")),
                         Rules.ALL);
         long epoch = epochOf(stage, "b");
         return stage.violatedBy(
@@ -111,7 +112,7 @@ class LostDiskControlsTest {
                 .map(Violation::invariant);
     }
 
-    private static long epochOf(SimStage stage, String server) {
+    private static long epochOf(SimFixture stage, String server) {
         return stage.host(server).status().orElseThrow().view().epoch();
     }
 
@@ -123,20 +124,20 @@ class LostDiskControlsTest {
     }
 
     /** Server b proposes, a agrees, and only b hears that the view is chosen. */
-    private static Network.Fate onlyBLearns(ServerId from, ServerId to, Message message) {
+    private static Network.Delivery onlyBLearns(ServerId from, ServerId to, Message message) {
         boolean withC = from.value().equals("c") || to.value().equals("c");
         boolean proposedByA = from.value().equals("a") && message.body() instanceof Message.Prepare;
         return (withC && isAgreement(message))
                         || proposedByA
                         || message.body() instanceof Message.Chosen
-                ? Network.Fate.DROP
-                : Network.Fate.DELIVER;
+                ? Network.Delivery.DROP
+                : Network.Delivery.DELIVER;
     }
 
-    private static Network.Fate hidesViewsOfB(ServerId from, ServerId to, Message message) {
+    private static Network.Delivery hidesViewsOfB(ServerId from, ServerId to, Message message) {
         return from.value().equals("b") && isAgreement(message)
-                ? Network.Fate.DROP
-                : Network.Fate.DELIVER;
+                ? Network.Delivery.DROP
+                : Network.Delivery.DELIVER;
     }
 
     @Test

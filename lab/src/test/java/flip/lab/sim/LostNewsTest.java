@@ -25,7 +25,7 @@ class LostNewsTest {
     /** The answer to an earlier ping does not prove that the one with the news arrived. */
     @Test
     void aServerRepeatsThatItReleasedUntilItIsHeard() {
-        SimStage stage = SimStage.with(layout(), Rules.ALL);
+        SimFixture stage = SimFixture.with(simConfig(), Rules.ALL);
         stage.cluster().network().lengthen(X, Y, ONE_WAY.toNanos());
         stage.cluster().network().lengthen(Y, X, ONE_WAY.toNanos());
         long before = stage.host("x").status().orElseThrow().view().epoch();
@@ -38,10 +38,10 @@ class LostNewsTest {
                                                 && to.equals(Y)
                                                 && message.header().settled() > before
                                                 && lost.getAndIncrement() == 0
-                                        ? Network.Fate.DROP
-                                        : Network.Fate.DELIVER);
+                                        ? Network.Delivery.DROP
+                                        : Network.Delivery.DELIVER);
 
-        stage.cluster().offer(stage.host("a"), layout().with(ImmutableList.of(system(Y))));
+        stage.cluster().offer(stage.host("a"), simConfig().with(ImmutableList.of(system(Y))));
         stage.run(5_000);
 
         assertThat(lost.get()).as("it was said more than once").isGreaterThan(1);
@@ -49,18 +49,18 @@ class LostNewsTest {
         assertThat(stage.cluster().holds().byServer(Y)).hasSize(2);
     }
 
-    private static Layout layout() {
+    private static SimConfig simConfig() {
         ImmutableList.Builder<Server> all = ImmutableList.builder();
         for (String id : ImmutableList.of("a", "b", "c", "x", "y")) {
             all.add(
                     new Server(
                             new ServerId(id), "10.0.0.1", 2200, Server.LAST, id.charAt(0) < 'x'));
         }
-        return Layout.of(1, TIMING, all.build(), ImmutableList.of(system(X, Y)));
+        return SimConfig.of(1, TIMING, all.build(), ImmutableList.of(system(X, Y)));
     }
 
     private static SystemSpec system(ServerId... carriers) {
-        return SimStage.system(
+        return SimFixture.system(
                 "lock",
                 SystemSpec.NoQuorumPolicy.STOP,
                 ImmutableList.copyOf(carriers),

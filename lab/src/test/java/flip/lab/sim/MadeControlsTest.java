@@ -41,9 +41,9 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aProposalThatOneVoterAcceptedTakesNoHealthyServerDown(boolean inForce) {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(4, 4, TIMING, "x"),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(4, 4, TIMING, "x"),
                         rules(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN, inForce));
         long life = stage.host("d").incarnation();
 
@@ -62,9 +62,9 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aVoterGrantsNothingToAnIncarnationWhoseEndItAccepted(boolean inForce) {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(3, 3, TIMING, "x", "y", "z"),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"),
                         rules(Rule.PROPOSED_DOWN_GETS_NO_GRANT, inForce));
 
         Optional<Violation> violation =
@@ -94,9 +94,9 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAcceptedViewThatNobodyKnowsToBeChosenIsProposedAgain(boolean inForce) {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(3, 2, TIMING, "x", "y"),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(3, 2, TIMING, "x", "y"),
                         rules(Rule.REPAIR_UNCHOSEN, inForce));
 
         stage.cluster().network().judge(noEndOfAGenerationIsKnown());
@@ -116,17 +116,17 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aDriverThatFailedAtSomethingLosesItsLastWill(boolean inForce) {
-        Layout layout = SimStage.driven(SimStage.layout(3, 1, TIMING, "x", "y"));
-        SimStage stage = SimStage.with(layout, rules(Rule.FAILURE_TAKES_WILL_BACK, inForce));
+        SimConfig simConfig = SimFixture.driven(SimFixture.simConfig(3, 1, TIMING, "x", "y"));
+        SimFixture stage = SimFixture.with(simConfig, rules(Rule.FAILURE_TAKES_WILL_BACK, inForce));
         SimHost owner = stage.host("a");
         stage.run(5_000); // By then its driver has a will.
 
         Optional<Violation> violation =
                 stage.violatedBy(
                         () -> {
-                            Habits good = Habits.good(TIMING.guard().toNanos());
-                            owner.scripts().habits(good.withFaults(1, 0, 0));
-                            owner.drivers().all().forEach(it -> it.habits(0, 0, true));
+                            ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
+                            owner.scripts().scriptBehavior(good.withFaults(1, 0, 0));
+                            owner.drivers().all().forEach(it -> it.scriptBehavior(0, 0, true));
                             owner.deliver(new Event.Lost("lock", "x", "somebody took it"));
                             stage.until(
                                     () -> owner.scripts().isFailing(new DatumName("lock", "x")));
@@ -144,11 +144,11 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aServerWithAFullDiskGivesWay(boolean inForce) {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(5, 5, TIMING, "v", "w", "x", "y", "z"),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(5, 5, TIMING, "v", "w", "x", "y", "z"),
                         rules(Rule.WHO_IS_BEHIND_GIVES_WAY, inForce));
-        List<ServerId> well = SimStage.ids("cde");
+        List<ServerId> well = SimFixture.ids("cde");
 
         stage.host("b").disk().stall(Duration.ofHours(1).toNanos());
         stage.cluster().turnOff(stage.host("a").id());
@@ -159,16 +159,16 @@ class MadeControlsTest {
                 .as("c, d and e hold everything")
                 .isEqualTo(inForce);
         stage.host("b").disk().stallEnds();
-        stage.settle(SimStage.ids("bcde"));
+        stage.settle(SimFixture.ids("bcde"));
     }
 
     /** R13: a and b hold everything. The arbiter c comes back with an empty disk. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void noServerReleasesWhileAVoterIsReplaced(boolean inForce) {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(3, 2, TIMING, "x", "y"),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(3, 2, TIMING, "x", "y"),
                         rules(Rule.LEASE_CARRIES_OVER, inForce));
         int before = stage.lines().size();
 
@@ -187,9 +187,9 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClusterIsNotFormedBeforeForgottenLeasesAreOver(boolean inForce) {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(5, 5, LONG_LEASE, "v", "w", "x", "y", "z"),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(5, 5, LONG_LEASE, "v", "w", "x", "y", "z"),
                         rules(Rule.FORMATION_WAITS, inForce));
 
         Optional<Violation> violation =
@@ -203,40 +203,42 @@ class MadeControlsTest {
         assertViolated(violation, inForce, "I3");
     }
 
-    static void beginAnew(SimStage stage, String... servers) {
-        Layout old =
-                SimStage.layout(3, 3, stage.cluster().layout().timing(), "v", "w", "x", "y", "z");
-        Layout older = new Layout(0, old.quorum(), old.timing(), old.servers(), old.systems());
+    static void beginAnew(SimFixture stage, String... servers) {
+        SimConfig old =
+                SimFixture.simConfig(
+                        3, 3, stage.cluster().simConfig().timing(), "v", "w", "x", "y", "z");
+        SimConfig older =
+                new SimConfig(0, old.quorum(), old.timing(), old.servers(), old.systems());
         for (String id : servers) {
             stage.host(id).crash();
             stage.host(id).loseDisk();
-            stage.host(id).file(LayoutText.write(older));
+            stage.host(id).file(SimConfigCodec.write(older));
         }
         for (String id : servers) {
             stage.host(id).start();
         }
     }
 
-    private static void loseDisk(SimStage stage, String id) {
+    private static void loseDisk(SimFixture stage, String id) {
         stage.host(id).crash();
         stage.host(id).loseDisk();
         stage.host(id).start();
     }
 
     /** From now on, no message of these kinds arrives. */
-    private static void drop(SimStage stage, Class<?>... kinds) {
+    private static void drop(SimFixture stage, Class<?>... kinds) {
         Set<Class<?>> dropped = Set.of(kinds);
         stage.cluster()
                 .network()
                 .judge(
                         (from, to, message) ->
                                 dropped.contains(message.body().getClass())
-                                        ? Network.Fate.DROP
-                                        : Network.Fate.DELIVER);
+                                        ? Network.Delivery.DROP
+                                        : Network.Delivery.DELIVER);
     }
 
     /** Loses the messages that tell of an accepted view which ends a generation. */
-    private static Network.Judge noEndOfAGenerationIsKnown() {
+    private static Network.DeliveryPolicy noEndOfAGenerationIsKnown() {
         Set<Round> ending = new HashSet<>();
         return (from, to, message) -> {
             if (message.body() instanceof Message.Accept accept
@@ -245,12 +247,12 @@ class MadeControlsTest {
             }
             return message.body() instanceof Message.Accepted accepted
                             && ending.contains(accepted.round())
-                    ? Network.Fate.DROP
-                    : Network.Fate.DELIVER;
+                    ? Network.Delivery.DROP
+                    : Network.Delivery.DELIVER;
         };
     }
 
-    private static List<String> acceptedDown(SimStage stage, String server) {
+    private static List<String> acceptedDown(SimFixture stage, String server) {
         return stage.cluster().hosts().stream()
                 .filter(
                         host ->
@@ -264,7 +266,7 @@ class MadeControlsTest {
                 .toList();
     }
 
-    private static boolean acceptedGeneration(SimStage stage, String server, long generation) {
+    private static boolean acceptedGeneration(SimFixture stage, String server, long generation) {
         return stage.host(server)
                 .disk()
                 .persistentState()
@@ -274,7 +276,7 @@ class MadeControlsTest {
                 .isPresent();
     }
 
-    private static boolean isLeased(SimStage stage, String server) {
+    private static boolean isLeased(SimFixture stage, String server) {
         return stage.host(server).status().orElseThrow().leased();
     }
 

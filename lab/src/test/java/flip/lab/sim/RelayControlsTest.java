@@ -61,7 +61,8 @@ class RelayControlsTest {
 
     /** Servers b, c and d hear nothing of a. Server e hears everybody, and answers for them. */
     private static Optional<String> aVoterRelays() {
-        SimStage stage = SimStage.with(SimStage.layout(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
+        SimFixture stage =
+                SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
         return stage.violatedBy(
                         () -> {
                             stage.cluster().network().judge(onlyServing("e"));
@@ -72,13 +73,13 @@ class RelayControlsTest {
     }
 
     /** Loses pings to a through relays, except those of one server. */
-    private static Network.Judge onlyServing(String relay) {
+    private static Network.DeliveryPolicy onlyServing(String relay) {
         return (from, to, message) ->
                 message.body() instanceof Message.Relay relayed
                                 && relayed.target().value().equals("a")
                                 && !from.value().equals(relay)
-                        ? Network.Fate.DROP
-                        : Network.Fate.DELIVER;
+                        ? Network.Delivery.DROP
+                        : Network.Delivery.DELIVER;
     }
 
     /**
@@ -86,9 +87,9 @@ class RelayControlsTest {
      * owner a is cut off from all. It reaches d again just before the others vote.
      */
     private static Optional<String> aRelayIsCutOff() {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.withOnlooker(SimStage.layout(4, 3, TIMING, "x", "y", "z")),
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")),
                         Rules.ALL);
         Network network = stage.cluster().network();
         return stage.violatedBy(

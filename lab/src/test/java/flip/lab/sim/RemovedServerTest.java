@@ -31,25 +31,25 @@ class RemovedServerTest {
     private static final Duration BOUND =
             TIMING.longestBinding().multipliedBy(2).plus(TIMING.gossipInterval());
 
-    private final SimStage stage = SimStage.with(layout(), Rules.ALL);
+    private final SimFixture stage = SimFixture.with(simConfig(), Rules.ALL);
     private int lost;
 
     /** Three voters and the onlooker x. Server x holds p, and b holds q. */
-    private static Layout layout() {
+    private static SimConfig simConfig() {
         ImmutableList.Builder<Server> servers = ImmutableList.builder();
         for (String id : ImmutableList.of("a", "b", "c", "x")) {
             boolean voter = !id.equals("x");
             servers.add(new Server(new ServerId(id), "10.0.0.1", 2200, Server.LAST, voter));
         }
         SystemSpec system =
-                Layouts.withConflict(
-                        SimStage.system(
+                SimConfigs.withConflict(
+                        SimFixture.system(
                                 "lock",
                                 NoQuorumPolicy.FREEZE,
                                 ImmutableList.of(B, X),
                                 ImmutableList.of(Swarm.group("p"), Swarm.group("q"))),
                         Conflict.REPORT);
-        return Layout.of(1, TIMING, servers.build(), ImmutableList.of(system));
+        return SimConfig.of(1, TIMING, servers.build(), ImmutableList.of(system));
     }
 
     @Test
@@ -59,8 +59,8 @@ class RemovedServerTest {
                 .judge(
                         (from, to, message) ->
                                 to.equals(X) && isFirstDecided(message)
-                                        ? Network.Fate.DROP
-                                        : Network.Fate.DELIVER);
+                                        ? Network.Delivery.DROP
+                                        : Network.Delivery.DELIVER);
 
         remove();
         stage.run(BOUND.toMillis());
@@ -95,10 +95,10 @@ class RemovedServerTest {
     @Test
     void aRemovedServerGivesUpWhatItHasThoughTheOthersHaveForgottenWhereItIs() {
         stage.cluster().part(ImmutableList.of(X), others(), true);
-        Layout without = remove();
+        SimConfig without = remove();
         stage.until(() -> version(B).filter(it -> it == 2).isPresent());
         for (ServerId other : others()) {
-            stage.cluster().host(other).file(LayoutText.write(without));
+            stage.cluster().host(other).file(SimConfigCodec.write(without));
             stage.cluster().host(other).crash();
             stage.cluster().host(other).start();
         }
@@ -117,9 +117,9 @@ class RemovedServerTest {
     void aRemovedServerHearsThatItsClusterWasReplaced() {
         ImmutableList<ServerId> lost = ImmutableList.of(B, new ServerId("c"));
         stage.cluster().part(ImmutableList.of(X), others(), true);
-        Layout without = remove();
+        SimConfig without = remove();
         stage.until(() -> version(B).filter(it -> it == 2).isPresent());
-        others().forEach(other -> stage.host(other.value()).file(LayoutText.write(without)));
+        others().forEach(other -> stage.host(other.value()).file(SimConfigCodec.write(without)));
         lost.forEach(stage.cluster()::turnOff);
         stage.run(BOUND.toMillis());
         stage.host("a").deliver(new Event.Recover(ImmutableSortedSet.copyOf(lost)));
@@ -142,8 +142,8 @@ class RemovedServerTest {
                 .judge(
                         (from, to, message) ->
                                 to.equals(X) && version(from).filter(it -> it == 2).isPresent()
-                                        ? Network.Fate.DROP
-                                        : Network.Fate.DELIVER);
+                                        ? Network.Delivery.DROP
+                                        : Network.Delivery.DELIVER);
         lengthen(Duration.ofMillis(20));
 
         remove();
@@ -156,10 +156,10 @@ class RemovedServerTest {
     /** Onlookers may come back. Then x gets data again. */
     @Test
     void aRemovedServerThatIsThereAgainIsGivenDataAgain() {
-        Layout without = remove();
+        SimConfig without = remove();
         stage.until(this::isReleased);
 
-        Layout again = layout();
+        SimConfig again = simConfig();
         stage.cluster().offer(stage.host("a"), without.with(again.servers(), again.systems()));
         stage.until(() -> version(X).filter(it -> it == 3).isPresent());
         stage.settle(stage.cluster().servers());
@@ -185,13 +185,13 @@ class RemovedServerTest {
     }
 
     /** Gives a the file without x. */
-    private Layout remove() {
-        Layout now = layout();
-        Layout without =
+    private SimConfig remove() {
+        SimConfig now = simConfig();
+        SimConfig without =
                 now.with(
                         ImmutableList.copyOf(now.servers().stream().filter(Server::voter).toList()),
                         ImmutableList.of(
-                                Layouts.withServers(now.systems().get(0), ImmutableList.of(B))));
+                                SimConfigs.withServers(now.systems().get(0), ImmutableList.of(B))));
         stage.cluster().offer(stage.host("a"), without);
         return without;
     }

@@ -23,16 +23,16 @@ class SharedSegmentTest {
     private static final DatumName THING = new DatumName("keep", "x");
 
     /** Servers a, b and c. Server a holds something that it keeps without a quorum. */
-    private static SimStage holding(Rules rules) {
-        Layout stopping = SimStage.layout(3, 2, TIMING, "x");
-        SimStage stage =
-                SimStage.with(
-                        Layout.of(
+    private static SimFixture holding(Rules rules) {
+        SimConfig stopping = SimFixture.simConfig(3, 2, TIMING, "x");
+        SimFixture stage =
+                SimFixture.with(
+                        SimConfig.of(
                                 1,
                                 TIMING,
                                 stopping.servers(),
                                 ImmutableList.of(
-                                        SimStage.system(
+                                        SimFixture.system(
                                                 THING.system(),
                                                 NoQuorumPolicy.FREEZE,
                                                 stopping.systems().get(0).servers(),
@@ -42,7 +42,7 @@ class SharedSegmentTest {
         return stage;
     }
 
-    private static List<String> holders(SimStage stage) {
+    private static List<String> holders(SimFixture stage) {
         return stage.cluster().holds().of(THING).stream()
                 .map(Hold::server)
                 .map(ServerId::value)
@@ -51,7 +51,7 @@ class SharedSegmentTest {
 
     @Test
     void aServerThatIsCutOffKeepsItsDataUntilItHearsItsSuccessor() {
-        SimStage stage = holding(Rules.ALL);
+        SimFixture stage = holding(Rules.ALL);
 
         stage.part("a", "bc", true);
         stage.until(() -> holders(stage).equals(List.of("a", "b")));
@@ -64,7 +64,7 @@ class SharedSegmentTest {
 
     @Test
     void whereTheSegmentIsCutTooItHoldsUntilTheHeal() {
-        SimStage stage = holding(Rules.ALL);
+        SimFixture stage = holding(Rules.ALL);
         stage.cluster().segment().share(false);
 
         stage.part("a", "bc", true);
@@ -81,7 +81,7 @@ class SharedSegmentTest {
     @ValueSource(booleans = {true, false})
     void aStrangerTakesNothingFromWhoHasALease(boolean inForce) {
         Rules rules = inForce ? Rules.ALL : Rules.without(Rule.LEASE_OUTWEIGHS_RIVAL);
-        SimStage stage = holding(rules);
+        SimFixture stage = holding(rules);
 
         Optional<Violation> violation =
                 stage.violatedBy(() -> stage.cluster().segment().forge(new ServerId("a"), THING));
@@ -97,7 +97,7 @@ class SharedSegmentTest {
      */
     @Test
     void aServerThatSleptHasNoLeaseAgainstAForeignClaim() {
-        SimStage stage = holding(Rules.ALL);
+        SimFixture stage = holding(Rules.ALL);
         ServerId a = new ServerId("a");
 
         Optional<Violation> violation =

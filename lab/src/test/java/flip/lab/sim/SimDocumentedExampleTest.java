@@ -17,8 +17,8 @@ class SimDocumentedExampleTest {
     private static final String FIRST = "192.168.0.1";
     private static final String SECOND = "192.168.0.2";
 
-    private static Layout documented() {
-        return Layout.of(
+    private static SimConfig documented() {
+        return SimConfig.of(
                 0,
                 Swarm.timing(1000, 1500, 375, 0, 3),
                 ImmutableList.of(
@@ -26,7 +26,7 @@ class SimDocumentedExampleTest {
                         new Server(FLIP1, "127.0.0.1", 2201, 1, true),
                         new Server(FLIP2, "127.0.0.1", 2202, Server.LAST, true)),
                 ImmutableList.of(
-                        SimStage.system(
+                        SimFixture.system(
                                 "ip",
                                 SystemSpec.NoQuorumPolicy.FREEZE,
                                 ImmutableList.of(FLIP1, FLIP),
@@ -37,7 +37,7 @@ class SimDocumentedExampleTest {
     void theDocumentedTablesComeTrueInTurn() {
         ImmutableSortedMap<String, ServerId> both =
                 ImmutableSortedMap.of(FIRST, FLIP1, SECOND, FLIP);
-        SimStage stage = SimStage.with(documented(), Rules.ALL);
+        SimFixture stage = SimFixture.with(documented(), Rules.ALL);
         requireTable(stage, both);
 
         stage.host("flip1").crash();
@@ -59,7 +59,7 @@ class SimDocumentedExampleTest {
         requireTable(stage, both);
     }
 
-    private static void requireTable(SimStage stage, ImmutableSortedMap<String, ServerId> table) {
+    private static void requireTable(SimFixture stage, ImmutableSortedMap<String, ServerId> table) {
         stage.cluster().checks().tables().require("ip", table);
     }
 }

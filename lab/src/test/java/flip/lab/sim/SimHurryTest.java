@@ -16,27 +16,27 @@ class SimHurryTest {
     private static final Timing TIMING = Swarm.timing(100, 500, 400, 0, 3);
     private static final DatumName X = new DatumName("lock", "x");
 
-    private static SimStage stage(boolean driven) {
-        Layout layout = SimStage.layout(3, 1, TIMING, "x");
-        return SimStage.with(driven ? SimStage.driven(layout) : layout, Rules.ALL);
+    private static SimFixture stage(boolean driven) {
+        SimConfig simConfig = SimFixture.simConfig(3, 1, TIMING, "x");
+        return SimFixture.with(driven ? SimFixture.driven(simConfig) : simConfig, Rules.ALL);
     }
 
     /** Its next downs hang for their whole time, or fail, those after them are well. */
-    private static void lowersInVain(SimStage stage, double failures, double hangs) {
+    private static void lowersInVain(SimFixture stage, double failures, double hangs) {
         SimHost owner = stage.host("a");
-        Habits good = Habits.good(TIMING.guard().toNanos());
-        owner.scripts().habits(good.withFaults(failures, hangs, 0));
+        ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
+        owner.scripts().scriptBehavior(good.withFaults(failures, hangs, 0));
         long before = owner.scripts().count();
         owner.deliver(new Event.Lost("lock", "x", "somebody took it"));
         stage.until(() -> owner.scripts().count() > before);
-        owner.scripts().habits(good);
+        owner.scripts().scriptBehavior(good);
     }
 
-    private static boolean isHeld(SimStage stage) {
+    private static boolean isHeld(SimFixture stage) {
         return !stage.cluster().holds().byServer(stage.host("a").id()).isEmpty();
     }
 
-    private static void cutOff(SimStage stage) {
+    private static void cutOff(SimFixture stage) {
         stage.part("a", "bc", true);
         stage.until(() -> !stage.host("a").status().orElseThrow().leased());
     }
@@ -47,7 +47,7 @@ class SimHurryTest {
      */
     @Test
     void aDriverThatHangsWhenTheLeaseEndsIsAskedAgainSoon() {
-        SimStage stage = stage(true);
+        SimFixture stage = stage(true);
         lowersInVain(stage, 0, 1);
 
         cutOff(stage);
@@ -59,7 +59,7 @@ class SimHurryTest {
 
     @Test
     void aDownThatHasFailedIsTriedAgainWhenTheLeaseEnds() {
-        SimStage stage = stage(false);
+        SimFixture stage = stage(false);
         lowersInVain(stage, 1, 0);
         stage.until(() -> stage.host("a").scripts().isFailing(X));
 

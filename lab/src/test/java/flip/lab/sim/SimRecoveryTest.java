@@ -21,11 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimRecoveryTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
 
-    private static SimStage stage(int servers, Rules rules) {
-        return SimStage.with(SimStage.layout(servers, servers, TIMING, "x", "y", "z"), rules);
+    private static SimFixture stage(int servers, Rules rules) {
+        return SimFixture.with(
+                SimFixture.simConfig(servers, servers, TIMING, "x", "y", "z"), rules);
     }
 
-    private static void recover(SimStage stage, String on, String... lost) {
+    private static void recover(SimFixture stage, String on, String... lost) {
         ImmutableSortedSet<ServerId> ids =
                 Arrays.stream(lost)
                         .map(ServerId::new)
@@ -42,7 +43,7 @@ class SimRecoveryTest {
      */
     @Test
     void theSurvivorHoldsEverythingAndTheLostComeBack() {
-        SimStage stage = stage(3, Rules.ALL);
+        SimFixture stage = stage(3, Rules.ALL);
         ids("bc").forEach(stage.cluster()::turnOff);
         stage.run(3_000);
 
@@ -57,7 +58,7 @@ class SimRecoveryTest {
     /** Seed 3000303: a server with a new disk still counted itself as a voter. */
     @Test
     void aServerWithANewDiskDoesNotCountTowardsTheQuorum() {
-        SimStage stage = stage(3, Rules.ALL);
+        SimFixture stage = stage(3, Rules.ALL);
         SimHost robbed = stage.host("b");
         stage.cluster().turnOff(robbed.id());
         robbed.loseDisk();
@@ -77,7 +78,7 @@ class SimRecoveryTest {
      */
     @Test
     void theLostComeBackAsAQuorumAndStepAside() {
-        SimStage stage = stage(5, Rules.ALL);
+        SimFixture stage = stage(5, Rules.ALL);
         ids("cde").forEach(stage.cluster()::turnOff);
         stage.run(3_000);
         recover(stage, "b", "c", "d", "e");
@@ -94,7 +95,7 @@ class SimRecoveryTest {
      */
     @Test
     void aBrokenPromiseIsSeenAsTwoOwners() {
-        SimStage stage = stage(5, Rules.ALL);
+        SimFixture stage = stage(5, Rules.ALL);
         stage.part("ab", "cde", true);
         stage.run(3_000);
 
@@ -117,7 +118,7 @@ class SimRecoveryTest {
     @ValueSource(booleans = {true, false})
     void aRecoveryIsRefusedWhileTheLostServersRun(boolean inForce) {
         Rules rules = inForce ? Rules.ALL : Rules.without(Rule.RECOVERY_ONLY_WITHOUT_QUORUM);
-        SimStage stage = stage(3, rules);
+        SimFixture stage = stage(3, rules);
 
         Optional<Violation> violation =
                 stage.violatedBy(
@@ -139,7 +140,7 @@ class SimRecoveryTest {
     @ValueSource(booleans = {true, false})
     void allThatAreLeftAgreeBeforeAnybodyLeaves(boolean inForce) {
         Rules rules = inForce ? Rules.ALL : Rules.without(Rule.RECOVERY_BY_ALL);
-        SimStage stage = stage(5, rules);
+        SimFixture stage = stage(5, rules);
         ids("de").forEach(stage.cluster()::turnOff);
         stage.part("a", "c", true);
         stage.cluster().network().judge(SimRecoveryTest::butRelays);
@@ -152,8 +153,10 @@ class SimRecoveryTest {
                 .isEqualTo(inForce);
     }
 
-    private static Network.Fate butRelays(ServerId from, ServerId to, Message message) {
-        return message.body() instanceof Message.Relay ? Network.Fate.DROP : Network.Fate.DELIVER;
+    private static Network.Delivery butRelays(ServerId from, ServerId to, Message message) {
+        return message.body() instanceof Message.Relay
+                ? Network.Delivery.DROP
+                : Network.Delivery.DELIVER;
     }
 
     /**
@@ -164,7 +167,7 @@ class SimRecoveryTest {
     @ValueSource(booleans = {true, false})
     void oneOfTwoRecoveredClustersGivesWay(boolean inForce) {
         Rules rules = inForce ? Rules.ALL : Rules.without(Rule.SUCCESSOR_IS_FOLLOWED);
-        SimStage stage = SimStage.with(SimStage.layout(3, 0, TIMING), rules);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 0, TIMING), rules);
         stage.part("a", "bc", true);
         stage.part("b", "c", true);
         stage.run(3_000);

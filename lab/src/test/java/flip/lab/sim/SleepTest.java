@@ -21,10 +21,10 @@ class SleepTest {
     @ParameterizedTest
     @ValueSource(longs = {240, 800})
     void aVoterThatSleptKeepsItsGrants(long millis) {
-        SimStage stage = SimStage.with(SimStage.layout(3, 1, TIMING, DATA), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, DATA), Rules.ALL);
         long guard = TIMING.guard().toNanos();
-        Habits slow = new Habits(guard / 4, guard * 9 / 10, guard / 10, 0, 0, 0);
-        stage.host("a").scripts().habits(slow);
+        ScriptBehavior slow = new ScriptBehavior(guard / 4, guard * 9 / 10, guard / 10, 0, 0, 0);
+        stage.host("a").scripts().scriptBehavior(slow);
 
         Optional<Violation> violation =
                 stage.violatedBy(
@@ -50,7 +50,7 @@ class SleepTest {
     @ValueSource(longs = {0, 500, 1000, 1500})
     void aServerThatIsCutOffNoticesASleepWithinTheGuard(long offset) {
         Timing slow = Swarm.timing(2000, 6000, 500, 0, 0);
-        SimStage stage = SimStage.with(SimStage.layout(3, 3, slow, DATA), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, slow, DATA), Rules.ALL);
         stage.cluster().segment().share(false);
         stage.run(offset);
 
@@ -70,7 +70,7 @@ class SleepTest {
     /** I3: each suspension is below g / 2, but together they are longer than g. */
     @Test
     void shortSuspensionsDoNotStretchALease() {
-        SimStage stage = SimStage.with(SimStage.layout(3, 3, TIMING, DATA), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, DATA), Rules.ALL);
         stage.cluster().segment().share(false);
 
         Optional<Violation> violation =

@@ -19,7 +19,8 @@ class StutterTest {
     void aVoterThatPausesOftenStillVotesDownALostServer(
             long gossip, long ping, long guard, long still, long every) {
         Timing timing = Swarm.timing(gossip, ping, guard, 0, 3);
-        SimStage stage = SimStage.with(SimStage.layout(3, 3, timing, "x", "y", "z"), Rules.ALL);
+        SimFixture stage =
+                SimFixture.with(SimFixture.simConfig(3, 3, timing, "x", "y", "z"), Rules.ALL);
         stutter(stage, stage.host("b"), Duration.ofMillis(still), Duration.ofMillis(every));
         stage.run(1_000);
 
@@ -36,7 +37,7 @@ class StutterTest {
     @ValueSource(ints = {0, 90, 180, 270, 360, 450, 540, 630, 720, 810, 900, 990})
     void aVoterTakesItsOwnPauseForNobodysSilence(int phase) {
         Timing timing = Swarm.timing(1000, 1500, 375, 0, 3);
-        SimStage stage = SimStage.with(SimStage.layout(3, 1, timing, "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, timing, "x"), Rules.ALL);
         stage.run(5_000 + phase);
 
         stage.host("b").pause(false);
@@ -48,7 +49,7 @@ class StutterTest {
                 .noneMatch(line -> line.matches(" *[0-9.]+ b +[ac] is suspected.*"));
     }
 
-    private static void stutter(SimStage stage, SimHost host, Duration still, Duration every) {
+    private static void stutter(SimFixture stage, SimHost host, Duration still, Duration every) {
         Simulation simulation = stage.cluster().simulation();
         host.pause(false);
         simulation.after(still.toNanos(), host::resume);

@@ -7,8 +7,8 @@ import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,17 +22,17 @@ class TwoDriversTest {
      * killed.
      */
     private static List<String> afterAKill(String driverOfX, String driverOfY) {
-        Layout bare = SimStage.layout(3, 2, TIMING, "x");
+        SimConfig bare = SimFixture.simConfig(3, 2, TIMING, "x");
         ImmutableList<ServerId> carriers = bare.systems().get(0).servers();
-        Layout layout =
-                Layout.of(
+        SimConfig simConfig =
+                SimConfig.of(
                         1,
                         TIMING,
                         bare.servers(),
                         ImmutableList.of(
                                 heldBy("lock", "x", driverOfX, carriers),
                                 heldBy("key", "y", driverOfY, carriers)));
-        SimStage stage = SimStage.with(layout, Rules.ALL);
+        SimFixture stage = SimFixture.with(simConfig, Rules.ALL);
         stage.run(5_000); // By then there is a will, if there is ever one.
         assertThat(List.of(holders(stage, "lock", "x"), holders(stage, "key", "y")))
                 .containsOnly(List.of("a"));
@@ -46,16 +46,16 @@ class TwoDriversTest {
 
     private static SystemSpec heldBy(
             String system, String datum, String driver, ImmutableList<ServerId> carriers) {
-        return Layouts.withTool(
-                SimStage.system(
+        return SimConfigs.withTool(
+                SimFixture.system(
                         system,
                         SystemSpec.NoQuorumPolicy.STOP,
                         carriers,
                         ImmutableList.of(Swarm.group(datum))),
-                new Tool.Driver(driver));
+                new ResourceAgent.Driver(driver));
     }
 
-    private static List<String> holders(SimStage stage, String system, String datum) {
+    private static List<String> holders(SimFixture stage, String system, String datum) {
         return stage.cluster().holds().of(new DatumName(system, datum)).stream()
                 .map(hold -> hold.server().value())
                 .toList();

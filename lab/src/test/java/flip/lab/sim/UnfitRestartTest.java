@@ -12,11 +12,12 @@ class UnfitRestartTest {
     /** Which message is the first that counts depends on the moment of the start. */
     @Test
     void aRestartOfAServerWithoutItsInterfaceMovesNothing() {
-        SimStage stage =
-                SimStage.with(
-                        SimStage.layout(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"),
+                        Rules.ALL);
         SimHost unfit = stage.host("a");
-        unfit.becomes(stage.cluster().layout().systems().get(0).name(), Fitness.UNFIT);
+        unfit.becomes(stage.cluster().simConfig().systems().get(0).name(), Fitness.UNFIT);
         stage.run(5_000);
         int before = stage.lines().size();
 

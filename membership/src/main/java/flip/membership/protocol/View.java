@@ -23,7 +23,7 @@ import java.util.function.BiPredicate;
  * @param longestBinding longest L + g ({@link Timing#longestBinding}) that was ever in force
  * @param quorum Q: number of voters that must agree in this generation
  * @param serverStates state of every server that was ever configured
- * @param exclusions groups that a server is not given for now, and each {@link Remark}
+ * @param exclusions groups that a server is not given for now, and each {@link ServerCondition}
  * @param recoveryHistory former cluster ids, and vacant seats
  */
 public record View(
@@ -130,17 +130,17 @@ public record View(
                 || exclusions.contains(new Exclusion(server, system, Exclusion.ALL));
     }
 
-    /** All remarks, by server and system. */
-    public List<Remark> remarks() {
-        return exclusions.stream().flatMap(entry -> Remark.in(entry).stream()).toList();
+    /** All conditions, by server and system. */
+    public List<ServerCondition> serverConditions() {
+        return exclusions.stream().flatMap(entry -> ServerCondition.in(entry).stream()).toList();
     }
 
     /** Agreed fitness of a server for a system. */
     public Fitness fitness(ServerId server, String system) {
         return exclusions.stream()
                 .filter(entry -> entry.server().equals(server) && entry.system().equals(system))
-                .flatMap(entry -> Remark.in(entry).stream())
-                .map(Remark::fitness)
+                .flatMap(entry -> ServerCondition.in(entry).stream())
+                .map(ServerCondition::fitness)
                 .reduce(Fitness.FIT, Comparators::max);
     }
 

@@ -16,7 +16,7 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
 
     /** Returns whether both use the same tool with the same arguments. */
     public boolean worksLike(ConfiguredDatum other) {
-        return spec.tool().equals(other.spec.tool())
+        return spec.resourceAgent().equals(other.spec.resourceAgent())
                 && spec.supervision().run().equals(other.spec.supervision().run())
                 && datum.equals(other.datum);
     }
@@ -28,6 +28,7 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
 
     /** Returns whether the other one releases the datum with the same tool and arguments. */
     public boolean releasesLike(ConfiguredDatum other) {
-        return spec.tool().releasesLike(other.spec.tool()) && datum.equals(other.datum);
+        return spec.resourceAgent().releasesLike(other.spec.resourceAgent())
+                && datum.equals(other.datum);
     }
 }

@@ -13,15 +13,15 @@ import java.util.Optional;
  * @param name name, unique within its system; a single datum gives its own name
  * @param data at least one, sorted
  * @param preferred servers that the configuration prefers, the best first
- * @param dealt home of the group, and then its stand-ins; empty in a file
- * @param orders drains, bans and the move that concern the group
+ * @param preferenceList home of the group, and then its stand-ins; empty in a file
+ * @param constraints drains, bans and the move that concern the group
  */
 public record DataGroup(
         String name,
         ImmutableList<Datum> data,
         ImmutableList<ServerId> preferred,
-        ImmutableList<ServerId> dealt,
-        ImmutableList<Order> orders)
+        ImmutableList<ServerId> preferenceList,
+        ImmutableList<Constraint> constraints)
         implements Comparable<DataGroup> {
     public DataGroup {
         if (data.isEmpty()) {
@@ -37,19 +37,20 @@ public record DataGroup(
 
     /** Server to which an operator has moved the group. */
     public Optional<ServerId> movedTo() {
-        for (Order order : orders) {
-            if (order.kind() == Order.Kind.MOVE) {
-                return Optional.of(new ServerId(order.server()));
+        for (Constraint constraint : constraints) {
+            if (constraint.kind() == Constraint.Kind.MOVE) {
+                return Optional.of(new ServerId(constraint.server()));
             }
         }
         return Optional.empty();
     }
 
     /** Order that keeps the group away from the server. */
-    public Optional<Order> blockingConstraint(ServerId server) {
-        for (Order order : orders) {
-            if (order.kind() != Order.Kind.MOVE && order.server().equals(server.value())) {
-                return Optional.of(order);
+    public Optional<Constraint> blockingConstraint(ServerId server) {
+        for (Constraint constraint : constraints) {
+            if (constraint.kind() != Constraint.Kind.MOVE
+                    && constraint.server().equals(server.value())) {
+                return Optional.of(constraint);
             }
         }
         return Optional.empty();

@@ -43,17 +43,17 @@ public final class Document {
     }
 
     /**
-     * Makes the catalog of a document.
+     * Makes the cluster spec of a document.
      *
-     * @param file catalog whose configuration it has
-     * @param dealt home and stand-ins of each group
+     * @param file cluster spec whose configuration it has
+     * @param preferenceList home and stand-ins of each group
      * @throws IllegalArgumentException when the text would be too long
      */
-    public static Catalog of(
-            Catalog file,
+    public static ClusterSpec of(
+            ClusterSpec file,
             long number,
             Revision revision,
-            BiFunction<SystemSpec, DataGroup, List<ServerId>> dealt) {
+            BiFunction<SystemSpec, DataGroup, List<ServerId>> preferenceList) {
         ImmutableSortedMap.Builder<String, SystemSpec> builder = ImmutableSortedMap.naturalOrder();
         for (SystemSpec spec : file.systems().values()) {
             ImmutableList.Builder<DataGroup> groups = ImmutableList.builder();
@@ -63,15 +63,15 @@ public final class Document {
                                 group.name(),
                                 group.data(),
                                 group.preferred(),
-                                ImmutableList.copyOf(dealt.apply(spec, group)),
-                                concerning(spec, group, revision.orders())));
+                                ImmutableList.copyOf(preferenceList.apply(spec, group)),
+                                concerning(spec, group, revision.constraints())));
             }
             builder.put(spec.name(), spec.with(groups.build()));
         }
         ImmutableSortedMap<String, SystemSpec> systems = builder.buildOrThrow();
         ClusterConfig base = file.configuration();
         String text = filePart(base.text()) + SEPARATOR + lines(number, revision, systems);
-        return new Catalog(
+        return new ClusterSpec(
                 new ClusterConfig(
                         number,
                         Wire.digest(text),
@@ -85,12 +85,12 @@ public final class Document {
                 revision);
     }
 
-    private static ImmutableList<Order> concerning(
-            SystemSpec spec, DataGroup group, List<Order> orders) {
-        return orders.isEmpty()
+    private static ImmutableList<Constraint> concerning(
+            SystemSpec spec, DataGroup group, List<Constraint> constraints) {
+        return constraints.isEmpty()
                 ? ImmutableList.of()
-                : orders.stream()
-                        .filter(order -> order.concerns(spec.name(), group.name()))
+                : constraints.stream()
+                        .filter(constraint -> constraint.concerns(spec.name(), group.name()))
                         .collect(ImmutableList.toImmutableList());
     }
 
@@ -98,8 +98,8 @@ public final class Document {
         StringBuilder text = new StringBuilder();
         line(text, "revision", number, revision.author(), revision.summary());
         revision.keyIds().forEach(id -> line(text, "key", id));
-        for (Order it : revision.orders()) {
-            Order.Note note = it.note();
+        for (Constraint it : revision.constraints()) {
+            Constraint.Metadata note = it.note();
             line(
                     text,
                     "order",
@@ -116,7 +116,7 @@ public final class Document {
             text.append("homes\t").append(spec.name());
             for (DataGroup group : spec.groups()) {
                 text.append('\t');
-                for (ServerId server : group.dealt()) {
+                for (ServerId server : group.preferenceList()) {
                     int place = spec.servers().indexOf(server);
                     text.append(Character.forDigit(place / HEX, HEX))
                             .append(Character.forDigit(place % HEX, HEX));
@@ -137,9 +137,9 @@ public final class Document {
      * @param files reads the file's part
      * @throws IllegalArgumentException when the text is no document
      */
-    public static Catalog read(String text, CatalogReader files) {
+    public static ClusterSpec read(String text, ClusterSpecReader files) {
         String filePart = filePart(text);
-        Catalog file = files.read(filePart);
+        ClusterSpec file = files.read(filePart);
         if (filePart.length() == text.length()) {
             return file;
         }
@@ -147,13 +147,13 @@ public final class Document {
         List<List<String>> lines =
                 Lists.transform(
                         Splitter.on('\n').splitToList(rest), Splitter.on('\t')::splitToList);
-        ImmutableList.Builder<Order> orders = ImmutableList.builder();
+        ImmutableList.Builder<Constraint> constraints = ImmutableList.builder();
         ImmutableList.Builder<String> keyIds = ImmutableList.builder();
         Map<String, List<String>> homes = new TreeMap<>();
         for (List<String> line : lines) {
             switch (line.get(0)) {
                 case "key" -> keyIds.add(field(line, 1));
-                case "order" -> orders.add(order(line));
+                case "order" -> constraints.add(constraint(line));
                 case "homes" -> homes.put(field(line, 1), line);
                 default -> {}
             }
@@ -162,7 +162,7 @@ public final class Document {
         return of(
                 file,
                 number(field(first, 1), 10),
-                new Revision(field(first, 2), field(first, 3), orders.build(), keyIds.build()),
+                new Revision(field(first, 2), field(first, 3), constraints.build(), keyIds.build()),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
                     return servers(
@@ -170,9 +170,9 @@ public final class Document {
                 });
     }
 
-    private static Order order(List<String> line) {
-        return new Order(
-                Enums.getIfPresent(Order.Kind.class, field(line, 1))
+    private static Constraint constraint(List<String> line) {
+        return new Constraint(
+                Enums.getIfPresent(Constraint.Kind.class, field(line, 1))
                         .toJavaUtil()
                         .orElseThrow(
                                 () ->
@@ -181,7 +181,7 @@ public final class Document {
                 field(line, 2),
                 field(line, 3),
                 field(line, 4),
-                new Order.Note(
+                new Constraint.Metadata(
                         field(line, 5),
                         number(field(line, 6), 10),
                         number(field(line, 7), 10),

@@ -7,37 +7,44 @@ import com.google.common.collect.ImmutableList;
  *
  * @param author who made the last change; empty for a first document
  * @param summary that change, as one line
- * @param orders oldest first
+ * @param constraints oldest first
  * @param keyIds ids of the cluster's keys, the sealing one first; empty while the files decide
  */
 public record Revision(
-        String author, String summary, ImmutableList<Order> orders, ImmutableList<String> keyIds) {
+        String author,
+        String summary,
+        ImmutableList<Constraint> constraints,
+        ImmutableList<String> keyIds) {
     /** Revision of a file that nobody has changed. */
     public static final Revision FIRST =
             new Revision("", "", ImmutableList.of(), ImmutableList.of());
 
     public Revision {
-        if (!Order.isLine(author)
-                || !Order.isLine(summary)
-                || !keyIds.stream().allMatch(Order::isLine)) {
+        if (!Constraint.isLine(author)
+                || !Constraint.isLine(summary)
+                || !keyIds.stream().allMatch(Constraint::isLine)) {
             throw new IllegalArgumentException("an author or a summary is one line");
         }
-        if (orders.size() > Order.MAX_CONSTRAINTS) {
+        if (constraints.size() > Constraint.MAX_CONSTRAINTS) {
             throw new IllegalArgumentException(
                     "at most "
-                            + Order.MAX_CONSTRAINTS
+                            + Constraint.MAX_CONSTRAINTS
                             + " orders can be in force: end some, or write `prefer` in the configuration");
         }
     }
 
     public boolean isPaused() {
-        return !orders.isEmpty() && orders.stream().anyMatch(it -> it.kind() == Order.Kind.PAUSE);
+        return !constraints.isEmpty()
+                && constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
     }
 
     /** Returns whether an operator has ordered a failback of the system since that revision. */
     public boolean hasFailbackSince(Revision before, String system) {
-        return orders.stream()
-                .filter(it -> it.kind() == Order.Kind.FAILBACK && !before.orders.contains(it))
+        return constraints.stream()
+                .filter(
+                        it ->
+                                it.kind() == Constraint.Kind.FAILBACK
+                                        && !before.constraints.contains(it))
                 .anyMatch(it -> it.system().isEmpty() || it.system().equals(system));
     }
 

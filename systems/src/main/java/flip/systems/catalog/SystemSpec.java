@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param kind how the groups are placed
  * @param groups sorted by name
  * @param servers servers that may hold data of this system, by priority, then id
- * @param tool scripts or driver that acquire and release the data
+ * @param resourceAgent scripts or driver that acquire and release the data
  * @param policy what a server without a lease does with its data
  * @param conflict what a server does when a rival claims a datum that it holds
  * @param timeout time limit of one run
@@ -29,7 +29,7 @@ public record SystemSpec(
         Kind kind,
         ImmutableList<DataGroup> groups,
         ImmutableList<ServerId> servers,
-        Tool tool,
+        ResourceAgent resourceAgent,
         NoQuorumPolicy policy,
         Conflict conflict,
         Duration timeout,
@@ -100,7 +100,7 @@ public record SystemSpec(
                 kind,
                 others,
                 servers,
-                tool,
+                resourceAgent,
                 policy,
                 conflict,
                 timeout,

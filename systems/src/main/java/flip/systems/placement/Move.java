@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
 public record Move(DatumName datum, ImmutableList<ServerId> from, ImmutableList<ServerId> to) {
     /** All moves from one document and view to another, by system and datum. */
     public static ImmutableList<Move> between(
-            Catalog before, View view, Catalog after, View later) {
+            ClusterSpec before, View view, ClusterSpec after, View later) {
         Map<DatumName, ImmutableList<ServerId>> from = owners(before, view);
         Map<DatumName, ImmutableList<ServerId>> to = owners(after, later);
         ImmutableList<ServerId> nobody = ImmutableList.of();
@@ -38,15 +38,16 @@ public record Move(DatumName datum, ImmutableList<ServerId> from, ImmutableList<
     }
 
     /** Moves of all data, from no server to their owners. */
-    public static ImmutableList<Move> ofAll(Catalog catalog, View view) {
-        return owners(catalog, view).entrySet().stream()
+    public static ImmutableList<Move> ofAll(ClusterSpec clusterSpec, View view) {
+        return owners(clusterSpec, view).entrySet().stream()
                 .map(it -> new Move(it.getKey(), ImmutableList.of(), it.getValue()))
                 .collect(ImmutableList.toImmutableList());
     }
 
-    private static Map<DatumName, ImmutableList<ServerId>> owners(Catalog catalog, View view) {
+    private static Map<DatumName, ImmutableList<ServerId>> owners(
+            ClusterSpec clusterSpec, View view) {
         Map<DatumName, ImmutableList<ServerId>> owners = new TreeMap<>();
-        for (SystemSpec spec : catalog.systems().values()) {
+        for (SystemSpec spec : clusterSpec.systems().values()) {
             List<ImmutableList<ServerId>> placed = Placement.of(spec, view).values().asList();
             for (int at = 0; at < placed.size(); at++) {
                 ImmutableList<ServerId> servers = placed.get(at);

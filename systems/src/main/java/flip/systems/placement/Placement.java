@@ -13,8 +13,8 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.membership.wire.Wire;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
-import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  *
  * <p>The document gives each group an order of servers: the one that it was moved to, its home, its
  * stand-ins, and then all others. The first that may have the group gets it. So a server that goes
- * loses only what it had, and nothing else moves. {@link Homes} deals those orders.
+ * loses only what it had, and nothing else moves. {@link Balancer} deals those orders.
  */
 public final class Placement {
     private final SystemSpec spec;
@@ -75,7 +75,7 @@ public final class Placement {
                         : comparingLong(spec.servers()::indexOf);
         return Streams.concat(
                         group.movedTo().stream(),
-                        group.dealt().stream(),
+                        group.preferenceList().stream(),
                         spec.servers().stream().sorted(rest))
                 .distinct()
                 .collect(ImmutableList.toImmutableList());
@@ -90,7 +90,7 @@ public final class Placement {
         }
         if (group.blockingConstraint(server).isPresent()) {
             return group.blockingConstraint(server)
-                    .map(it -> it.kind() == Order.Kind.DRAIN ? "drained" : "banned");
+                    .map(it -> it.kind() == Constraint.Kind.DRAIN ? "drained" : "banned");
         }
         return switch (view.fitness(server, spec.name())) {
             case UNFIT, RISING -> Optional.of("unfit");
@@ -108,7 +108,7 @@ public final class Placement {
      */
     ImmutableList<ServerId> eligible(DataGroup group) {
         ImmutableList<ServerId> allowed =
-                group.orders().isEmpty()
+                group.constraints().isEmpty()
                         ? up
                         : only(up, server -> group.blockingConstraint(server).isEmpty());
         if (view.exclusions().isEmpty()) {
@@ -167,7 +167,7 @@ public final class Placement {
         return ImmutableList.of(
                 group.movedTo()
                         .filter(eligible::contains)
-                        .or(() -> first(group.dealt(), eligible))
+                        .or(() -> first(group.preferenceList(), eligible))
                         .or(() -> first(candidates(spec, group), eligible))
                         .orElseThrow());
     }

@@ -7,14 +7,14 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -30,18 +30,18 @@ public final class Plan {
     private final ImmutableListMultimap<String, PlacedGroup> byDatum;
 
     private final ImmutableList<PlacedGroup> ours;
-    private final ImmutableSet<Tool> tools;
+    private final ImmutableSet<ResourceAgent> resourceAgents;
 
     /**
-     * Makes the plan of a view, as this server sees it. The catalog must be that of the view's
+     * Makes the plan of a view, as this server sees it. The cluster spec must be that of the view's
      * configuration.
      */
-    public Plan(Catalog catalog, View view, ServerId self) {
+    public Plan(ClusterSpec clusterSpec, View view, ServerId self) {
         this.view = view;
-        timing = catalog.configuration().timing();
-        systems = catalog.systems();
-        revision = catalog.revision();
-        String text = catalog.configuration().text();
+        timing = clusterSpec.configuration().timing();
+        systems = clusterSpec.systems();
+        revision = clusterSpec.revision();
+        String text = clusterSpec.configuration().text();
         ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all =
                 ImmutableSortedMap.naturalOrder();
         for (SystemSpec spec : systems.values()) {
@@ -69,9 +69,9 @@ public final class Plan {
                 groups.values().stream()
                         .filter(placed -> placed.owners().contains(self))
                         .collect(ImmutableList.toImmutableList());
-        tools =
+        resourceAgents =
                 ours.stream()
-                        .map(placed -> placed.spec().tool())
+                        .map(placed -> placed.spec().resourceAgent())
                         .collect(ImmutableSet.toImmutableSet());
     }
 
@@ -165,7 +165,7 @@ public final class Plan {
     }
 
     /** Tools of those groups. */
-    public ImmutableSet<Tool> tools() {
-        return tools;
+    public ImmutableSet<ResourceAgent> resourceAgents() {
+        return resourceAgents;
     }
 }

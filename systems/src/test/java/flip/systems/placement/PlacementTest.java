@@ -1,6 +1,6 @@
 package flip.systems.placement;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.documented;
 import static flip.systems.Given.excluding;
 import static flip.systems.Given.group;
@@ -18,7 +18,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ class PlacementTest {
     private static final int MAX_DATA = 9;
 
     /** Deployment with a number of servers, their priorities, and a number of data. */
-    private record Deployment(List<Server> servers, Catalog catalog) {
+    private record Deployment(List<Server> servers, ClusterSpec clusterSpec) {
         List<String> names() {
             return servers.stream().map(server -> server.id().value()).toList();
         }
@@ -42,7 +42,7 @@ class PlacementTest {
         View viewOf(int upBits) {
             return view(
                     1,
-                    catalog,
+                    clusterSpec,
                     IntStream.range(0, servers.size())
                             .filter(bit -> (upBits >> bit & 1) == 1)
                             .mapToObj(bit -> names().get(bit))
@@ -73,11 +73,11 @@ class PlacementTest {
         withArbiter.add(server("arbiter", 0));
         List<String> names = roster.stream().map(server -> server.id().value()).toList();
         String[] ids = IntStream.range(0, data).mapToObj(i -> "10.0.0." + i).toArray(String[]::new);
-        return new Deployment(roster, catalog(withArbiter, spec(names, ids)));
+        return new Deployment(roster, clusterSpec(withArbiter, spec(names, ids)));
     }
 
-    private static Map<String, ImmutableList<ServerId>> owners(Catalog catalog, View view) {
-        return Placement.of(Given.ip(catalog), view);
+    private static Map<String, ImmutableList<ServerId>> owners(ClusterSpec clusterSpec, View view) {
+        return Placement.of(Given.ip(clusterSpec), view);
     }
 
     @Test
@@ -91,7 +91,8 @@ class PlacementTest {
                         .filter(view::isUp)
                         .forEach(server -> counts.put(server, 0));
 
-                Map<String, ImmutableList<ServerId>> owners = owners(deployment.catalog(), view);
+                Map<String, ImmutableList<ServerId>> owners =
+                        owners(deployment.clusterSpec(), view);
 
                 for (ImmutableList<ServerId> each : owners.values()) {
                     assertThat(each).hasSize(up == 0 ? 0 : 1);
@@ -115,11 +116,12 @@ class PlacementTest {
         for (Deployment deployment : everyDeployment()) {
             int all = (1 << deployment.servers().size()) - 1;
             Map<String, ImmutableList<ServerId>> homes =
-                    owners(deployment.catalog(), deployment.viewOf(all));
+                    owners(deployment.clusterSpec(), deployment.viewOf(all));
             for (int up = 1; up <= all; up++) {
                 View view = deployment.viewOf(up);
 
-                Map<String, ImmutableList<ServerId>> owners = owners(deployment.catalog(), view);
+                Map<String, ImmutableList<ServerId>> owners =
+                        owners(deployment.clusterSpec(), view);
 
                 homes.forEach(
                         (group, home) -> {
@@ -135,28 +137,30 @@ class PlacementTest {
     void theOrderInWhichServersAndDataAreConfiguredDoesNotMatter() {
         for (Deployment deployment : everyDeployment()) {
             List<Server> servers =
-                    new ArrayList<>(deployment.catalog().configuration().roster().servers());
-            SystemSpec spec = Given.ip(deployment.catalog());
+                    new ArrayList<>(deployment.clusterSpec().configuration().roster().servers());
+            SystemSpec spec = Given.ip(deployment.clusterSpec());
             Collections.reverse(servers);
             List<String> names = new ArrayList<>(deployment.names());
             Collections.reverse(names);
-            Catalog reversed = catalog(servers, spec(spec.kind(), names, spec.groups().reverse()));
+            ClusterSpec reversed =
+                    clusterSpec(servers, spec(spec.kind(), names, spec.groups().reverse()));
             for (int up = 0; up < 1 << deployment.servers().size(); up++) {
                 View view = deployment.viewOf(up);
-                assertThat(owners(reversed, view)).isEqualTo(owners(deployment.catalog(), view));
+                assertThat(owners(reversed, view))
+                        .isEqualTo(owners(deployment.clusterSpec(), view));
             }
         }
     }
 
     @Test
     void theDocumentedExampleIsAsDocumented() {
-        Catalog catalog = documented();
+        ClusterSpec clusterSpec = documented();
 
-        assertThat(owners(catalog, view(1, catalog, "flip", "flip1", "flip2")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "flip", "flip1", "flip2")))
                 .isEqualTo(table("192.168.0.1", "flip1", "192.168.0.2", "flip"));
-        assertThat(owners(catalog, view(1, catalog, "flip", "flip2")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "flip", "flip2")))
                 .isEqualTo(table("192.168.0.1", "flip", "192.168.0.2", "flip"));
-        assertThat(owners(catalog, view(1, catalog, "flip1", "flip2")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "flip1", "flip2")))
                 .isEqualTo(table("192.168.0.1", "flip1", "192.168.0.2", "flip1"));
     }
 
@@ -164,21 +168,22 @@ class PlacementTest {
     @Test
     void round2BeginsAfterTheServerThatGotTheLastGroup() {
         List<String> names = List.of("a", "b", "c");
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         List.of(server("a"), server("b"), server("c")),
                         spec(names, "1", "2", "3", "4", "5"));
 
-        assertThat(owners(catalog, view(1, catalog, "b", "c")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "b", "c")))
                 .isEqualTo(table("1", "c", "2", "b", "3", "c", "4", "b", "5", "b"));
-        assertThat(owners(catalog, view(1, catalog, "a", "b")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b")))
                 .isEqualTo(table("1", "a", "2", "b", "3", "a", "4", "a", "5", "b"));
     }
 
     @Test
     void aServerThatANewConfigurationLacksIsGivenNothing() {
-        Catalog before = documented();
-        Catalog after = catalog(1, List.of(server("flip"), server("flip2")), Given.ip(before));
+        ClusterSpec before = documented();
+        ClusterSpec after =
+                clusterSpec(1, List.of(server("flip"), server("flip2")), Given.ip(before));
 
         assertThat(owners(after, view(1, before, "flip", "flip1", "flip2")))
                 .isEqualTo(table("192.168.0.1", "flip", "192.168.0.2", "flip"));
@@ -186,49 +191,49 @@ class PlacementTest {
 
     @Test
     void aPreferredServerHoldsItsGroupWheneverItIsUp() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         List.of(server("a"), server("b"), server("c")),
                         spec(
                                 SystemSpec.Kind.SHARD,
                                 List.of("a", "b"),
                                 List.of(group("1"), group("2"), preferring("0", "b"), group("3"))));
 
-        assertThat(owners(catalog, view(1, catalog, "a", "b", "c")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b", "c")))
                 .isEqualTo(table("0", "b", "1", "a", "2", "b", "3", "a"));
-        assertThat(owners(catalog, view(1, catalog, "a", "c")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "c")))
                 .isEqualTo(table("0", "a", "1", "a", "2", "a", "3", "a"));
     }
 
     @Test
     void aPreferredServerOutsideTheSystemIsIgnored() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         List.of(server("a"), server("b"), server("c")),
                         spec(
                                 SystemSpec.Kind.SHARD,
                                 List.of("a", "b"),
                                 List.of(preferring("0", "c"), group("1"))));
 
-        assertThat(owners(catalog, view(1, catalog, "a", "b", "c")))
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b", "c")))
                 .isEqualTo(table("0", "a", "1", "b"));
     }
 
     @Test
     void anExclusionMovesOnlyTheExcludedGroup() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         List.of(server("a"), server("b"), server("c")),
                         spec(List.of("a", "b", "c"), "1", "2", "3", "4", "5", "6", "7"));
         for (int up = 1; up < 8; up++) {
-            View view = new Deployment(threeOf(catalog), catalog).viewOf(up);
-            Map<String, ImmutableList<ServerId>> before = owners(catalog, view);
+            View view = new Deployment(threeOf(clusterSpec), clusterSpec).viewOf(up);
+            Map<String, ImmutableList<ServerId>> before = owners(clusterSpec, view);
             for (Map.Entry<String, ImmutableList<ServerId>> entry : before.entrySet()) {
                 ServerId owner = entry.getValue().get(0);
                 Exclusion exclusion = new Exclusion(owner, "ip", entry.getKey());
 
                 Map<String, ImmutableList<ServerId>> after =
-                        new TreeMap<>(owners(catalog, excluding(view, exclusion)));
+                        new TreeMap<>(owners(clusterSpec, excluding(view, exclusion)));
 
                 if (Integer.bitCount(up) == 1) {
                     assertThat(after).as("nobody else is there").isEqualTo(before);
@@ -241,14 +246,14 @@ class PlacementTest {
         }
     }
 
-    private static List<Server> threeOf(Catalog catalog) {
-        return catalog.configuration().roster().servers();
+    private static List<Server> threeOf(ClusterSpec clusterSpec) {
+        return clusterSpec.configuration().roster().servers();
     }
 
     @Test
     void exclusionsOfAllServersDoNotCount() {
-        Catalog catalog = documented();
-        View view = view(1, catalog, "flip", "flip1", "flip2");
+        ClusterSpec clusterSpec = documented();
+        View view = view(1, clusterSpec, "flip", "flip1", "flip2");
 
         View excluding =
                 excluding(
@@ -256,23 +261,23 @@ class PlacementTest {
                         new Exclusion(id("flip"), "ip", "192.168.0.1"),
                         new Exclusion(id("flip1"), "ip", "192.168.0.1"));
 
-        assertThat(owners(catalog, excluding)).isEqualTo(owners(catalog, view));
+        assertThat(owners(clusterSpec, excluding)).isEqualTo(owners(clusterSpec, view));
     }
 
     @Test
     void aReplicatedSystemIsOnEveryServerOfItThatIsUp() {
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         List.of(server("a"), server("b", 1), server("c"), server("d")),
                         spec(
                                 SystemSpec.Kind.REPLICATE,
                                 List.of("a", "b", "c"),
                                 List.of(group("1"), group("2"))));
 
-        assertThat(owners(catalog, view(1, catalog, "a", "b", "d")).values())
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b", "d")).values())
                 .hasSize(2)
                 .allMatch(ImmutableList.of(id("b"), id("a"))::equals);
-        assertThat(owners(catalog, view(1, catalog, "d")).values())
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "d")).values())
                 .hasSize(2)
                 .allMatch(List::isEmpty);
     }
@@ -280,20 +285,21 @@ class PlacementTest {
     @Test
     void aSingletonIsOnTheFirstEligibleServer() {
         DataGroup everything = Given.group("vip", "1", "2", "3");
-        Catalog catalog =
-                catalog(
+        ClusterSpec clusterSpec =
+                clusterSpec(
                         List.of(server("a"), server("b", 1), server("c")),
                         spec(
                                 SystemSpec.Kind.SINGLETON,
                                 List.of("a", "b", "c"),
                                 List.of(everything)));
-        View all = view(1, catalog, "a", "b", "c");
+        View all = view(1, clusterSpec, "a", "b", "c");
 
-        assertThat(owners(catalog, all)).isEqualTo(table("vip", "b"));
-        assertThat(owners(catalog, view(1, catalog, "a", "c"))).isEqualTo(table("vip", "a"));
-        assertThat(owners(catalog, excluding(all, new Exclusion(id("b"), "ip", "vip"))))
+        assertThat(owners(clusterSpec, all)).isEqualTo(table("vip", "b"));
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "c")))
                 .isEqualTo(table("vip", "a"));
-        assertThat(owners(catalog, view(1, catalog)).get("vip")).isEmpty();
+        assertThat(owners(clusterSpec, excluding(all, new Exclusion(id("b"), "ip", "vip"))))
+                .isEqualTo(table("vip", "a"));
+        assertThat(owners(clusterSpec, view(1, clusterSpec)).get("vip")).isEmpty();
     }
 
     @Test

@@ -1,6 +1,6 @@
 package flip.systems.placement;
 
-import static flip.systems.Given.catalog;
+import static flip.systems.Given.clusterSpec;
 import static flip.systems.Given.id;
 import static flip.systems.Given.server;
 import static flip.systems.Given.spec;
@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.View;
 import flip.systems.Given;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.lang.reflect.Field;
@@ -34,8 +34,8 @@ class PlanHistoryTest {
     private final PlanHistory history = new PlanHistory();
     private Plan latest = new Plan(carrying(0, 0), View.NONE, id("a"));
 
-    private static Catalog carrying(long version, int from) {
-        return catalog(
+    private static ClusterSpec carrying(long version, int from) {
+        return clusterSpec(
                 version,
                 SERVERS,
                 spec(
@@ -45,8 +45,8 @@ class PlanHistoryTest {
                                 .toArray(String[]::new)));
     }
 
-    private void plan(Catalog catalog, long epoch, String... up) {
-        latest = new Plan(catalog, view(epoch, catalog, up), id("a"));
+    private void plan(ClusterSpec clusterSpec, long epoch, String... up) {
+        latest = new Plan(clusterSpec, view(epoch, clusterSpec, up), id("a"));
         history.add(latest);
     }
 
@@ -58,10 +58,10 @@ class PlanHistoryTest {
     /** Whole plans with 3,000 data did not fit an agent with 32 MB. */
     @Test
     void onlyTheLastOwnersOfADatumAreKept() throws Exception {
-        Catalog catalog = carrying(0, 0);
+        ClusterSpec clusterSpec = carrying(0, 0);
         for (long epoch = 1; epoch <= 5 * PlanHistory.MAX_CHANGES; epoch++) {
             plan(
-                    catalog,
+                    clusterSpec,
                     epoch,
                     epoch % 2 == 0 ? new String[] {"a", "b"} : new String[] {"b", "c"});
         }
@@ -122,9 +122,9 @@ class PlanHistoryTest {
     @Test
     void aDatumWaitsForTheOwnerOfItsIdInASystemThatWasRemoved() {
         SystemSpec old = Given.named(spec(List.of("b"), "1"), "old");
-        plan(catalog(SERVERS, spec(List.of("c"), "1"), old), 1, "a", "b", "c");
+        plan(clusterSpec(SERVERS, spec(List.of("c"), "1"), old), 1, "a", "b", "c");
 
-        plan(catalog(SERVERS, spec(List.of("a"), "1")), 2, "a", "b", "c");
+        plan(clusterSpec(SERVERS, spec(List.of("a"), "1")), 2, "a", "b", "c");
 
         assertThat(neverGave("b", "1", 1)).isFalse();
         assertThat(neverGave("b", "1", 2)).isTrue();

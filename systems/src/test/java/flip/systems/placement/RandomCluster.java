@@ -6,7 +6,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class RandomCluster {
     private final Map<String, String> without = new TreeMap<>();
 
     private final Map<String, SystemSpec.Kind> kinds = new TreeMap<>();
-    private Catalog document;
+    private ClusterSpec document;
 
     /**
      * Draws a cluster.
@@ -71,7 +71,7 @@ final class RandomCluster {
                 without.put(system, anyServer());
             }
         }
-        document = Draft.first(file());
+        document = DocumentDraft.first(file());
     }
 
     String anyServer() {
@@ -86,7 +86,7 @@ final class RandomCluster {
         return Objects.requireNonNull(servers.get(server)).weight();
     }
 
-    Catalog file() {
+    ClusterSpec file() {
         List<Server> roster = new ArrayList<>();
         ImmutableSortedMap.Builder<ServerId, Integer> weights = ImmutableSortedMap.naturalOrder();
         servers.forEach(
@@ -94,10 +94,10 @@ final class RandomCluster {
                     roster.add(Given.server(id, entry.priority()));
                     weights.put(Given.id(id), entry.weight());
                 });
-        Catalog plain =
-                Given.catalog(
+        ClusterSpec plain =
+                Given.clusterSpec(
                         roster, data.keySet().stream().map(this::spec).toArray(SystemSpec[]::new));
-        return new Catalog(
+        return new ClusterSpec(
                 plain.configuration(), plain.systems(), weights.buildOrThrow(), Revision.FIRST);
     }
 
@@ -118,7 +118,7 @@ final class RandomCluster {
                 system);
     }
 
-    Catalog document() {
+    ClusterSpec document() {
         return document;
     }
 
@@ -139,8 +139,8 @@ final class RandomCluster {
         change(draft -> draft.configure(file()));
     }
 
-    void change(UnaryOperator<Draft> change) {
-        document = change.apply(new Draft(document, view())).build("a test", "a change");
+    void change(UnaryOperator<DocumentDraft> change) {
+        document = change.apply(new DocumentDraft(document, view())).build("a test", "a change");
     }
 
     /** Owner of each datum. */

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
-import flip.membership.protocol.Remark;
+import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.Document;
-import flip.systems.catalog.Order;
-import flip.systems.catalog.Order.Kind;
 import flip.systems.placement.RandomCluster.Entry;
 import java.util.Collections;
 import java.util.List;
@@ -37,8 +37,8 @@ class WhatMovesWhenTest {
         }
     }
 
-    private static Order order(Kind kind, String server) {
-        return new Order(kind, server, "", "", new Order.Note("a test", 1, 0, ""));
+    private static Constraint constraint(Kind kind, String server) {
+        return new Constraint(kind, server, "", "", new Constraint.Metadata("a test", 1, 0, ""));
     }
 
     private static Set<String> moved(Map<String, String> before, RandomCluster cluster) {
@@ -79,7 +79,7 @@ class WhatMovesWhenTest {
     }
 
     private static void evenOut(RandomCluster cluster) {
-        cluster.change(draft -> draft.add(order(Kind.FAILBACK, "")));
+        cluster.change(draft -> draft.add(constraint(Kind.FAILBACK, "")));
     }
 
     @Test
@@ -135,7 +135,8 @@ class WhatMovesWhenTest {
         for (String system : cluster.data.keySet()) {
             cluster.exclusions.add(new Exclusion(new ServerId(server), system, Exclusion.ALL));
             cluster.exclusions.add(
-                    new Remark(new ServerId(server), system, Fitness.WAITING.word(), "").entry());
+                    new ServerCondition(new ServerId(server), system, Fitness.WAITING.word(), "")
+                            .entry());
         }
     }
 
@@ -252,14 +253,14 @@ class WhatMovesWhenTest {
                     Map<String, String> first = cluster.owners();
                     String server = cluster.anyServer();
 
-                    cluster.change(draft -> draft.add(order(Kind.DRAIN, server)));
+                    cluster.change(draft -> draft.add(constraint(Kind.DRAIN, server)));
                     assertThat(moved(first, cluster)).isEqualTo(on(server, first));
 
                     Map<String, String> drained = cluster.owners();
                     cluster.servers.remove(server);
                     cluster.apply();
                     assertThat(cluster.owners()).isEqualTo(drained);
-                    assertThat(cluster.document().revision().orders()).isEmpty();
+                    assertThat(cluster.document().revision().constraints()).isEmpty();
                 });
     }
 
@@ -345,7 +346,7 @@ class WhatMovesWhenTest {
         forAll(
                 true,
                 cluster -> {
-                    cluster.change(draft -> draft.add(order(Kind.DRAIN, cluster.anyServer())));
+                    cluster.change(draft -> draft.add(constraint(Kind.DRAIN, cluster.anyServer())));
                     assertThat(
                                     Document.read(
                                             cluster.document().configuration().text(),

@@ -76,11 +76,11 @@ public final class AdminClient {
     }
 
     /** An answer of the agent. */
-    public static final class Answer {
+    public static final class Response {
         private final int status;
         private final byte[] bytes;
 
-        Answer(int status, byte[] bytes) {
+        Response(int status, byte[] bytes) {
             this.status = status;
             this.bytes = bytes;
         }
@@ -108,9 +108,9 @@ public final class AdminClient {
          * The answer, as a function reads it from its JSON. Any text may come from another server,
          * so none has a control character. Only a configuration stays as it is: it may be saved.
          */
-        public <T> T as(Function<String, T> fromJson) throws CommandFailed {
+        public <T> T as(Function<String, T> fromJson) throws CliException {
             if (!isOk()) {
-                throw new CommandFailed(
+                throw new CliException(
                         ExitCode.NO_AGENT, "the agent could not tell its state: " + errorMessage());
             }
             try {
@@ -121,7 +121,7 @@ public final class AdminClient {
                                 ? printable(JsonParser.parseString(json), true).toString()
                                 : json);
             } catch (JsonParseException e) {
-                throw new CommandFailed(
+                throw new CliException(
                         ExitCode.NO_AGENT,
                         "the agent has another version of flip: " + e.getMessage());
             }
@@ -170,7 +170,7 @@ public final class AdminClient {
     }
 
     /** The socket that was named, or the one in FLIP_SOCKET, or the only one on this host. */
-    private Path socket() throws CommandFailed {
+    private Path socket() throws CliException {
         Optional<Path> named =
                 socket.or(() -> Optional.ofNullable(System.getenv("FLIP_SOCKET")).map(Path::of))
                         .filter(path -> !path.toString().isEmpty());
@@ -179,7 +179,7 @@ public final class AdminClient {
         }
         List<Path> others = others();
         if (others.size() > 1) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.NO_AGENT,
                     "several agents are on this host; name the socket of one with -s: "
                             + others.stream().map(Path::toString).collect(joining(", ")));
@@ -199,20 +199,20 @@ public final class AdminClient {
         return found;
     }
 
-    public StatusReport status() throws CommandFailed {
+    public StatusReport status() throws CliException {
         return get("/v1/status").as(StatusReport::fromJson);
     }
 
-    public Answer get(String path) throws CommandFailed {
+    public Response get(String path) throws CliException {
         return asked("GET " + path + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\n\r\n");
     }
 
     /**
      * Fails unless the last answer came from root, or from this user. Anybody can play an agent.
      */
-    public void requireTrustedAgent() throws CommandFailed {
+    public void requireTrustedAgent() throws CliException {
         if (!agentUser.equals("root") && !agentUser.equals(System.getProperty("user.name"))) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "the agent at "
                             + socket()
@@ -223,7 +223,7 @@ public final class AdminClient {
         // The kernel names who opened a socket. That user may have handed it to another.
         Optional<FileAccess> open = FileAccess.openPart(socket(), Path.of("/"));
         if (open.isPresent() || !Files.exists(socket())) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "another user can replace "
                             + socket()
@@ -233,7 +233,7 @@ public final class AdminClient {
     }
 
     /** Asks the agent to do something. The body is JSON. */
-    public Answer post(String path, String json) throws CommandFailed {
+    public Response post(String path, String json) throws CliException {
         return asked(
                 "POST "
                         + path
@@ -244,7 +244,7 @@ public final class AdminClient {
                         + json);
     }
 
-    private Answer asked(String request) throws CommandFailed {
+    private Response asked(String request) throws CliException {
         Path path = socket();
         boolean isSlow =
                 request.startsWith("POST /v1/orders ") || request.startsWith("GET /v1/keys ");
@@ -270,7 +270,7 @@ public final class AdminClient {
         }
     }
 
-    private static CommandFailed silent(Path socket, String reason) {
+    private static CliException silent(Path socket, String reason) {
         // A folder that this user may not read hides whether the socket is there.
         boolean isForbidden = !Files.notExists(socket) && !Files.isWritable(socket);
         String what =
@@ -282,17 +282,17 @@ public final class AdminClient {
                         ? "do this as root, or as the user that the agent runs as"
                         : "start it with `systemctl restart flip`, which also ends one that hangs, or"
                                 + " with `flip agent`; or name its socket with -s";
-        return new CommandFailed(
+        return new CliException(
                 ExitCode.NO_AGENT, "no agent answers at " + socket + " (" + what + "): " + remedy);
     }
 
-    private static Answer answer(byte[] all) throws IOException {
+    private static Response answer(byte[] all) throws IOException {
         int headEnd = Math.max(0, Bytes.indexOf(all, END_OF_HEAD));
         Matcher status = STATUS.matcher(new String(all, 0, headEnd, StandardCharsets.US_ASCII));
         if (!status.lookingAt()) {
             throw new IOException("the answer is not from an agent");
         }
-        return new Answer(
+        return new Response(
                 Integer.parseInt(status.group(1)),
                 Arrays.copyOfRange(all, headEnd + END_OF_HEAD.length, all.length));
     }

@@ -4,7 +4,7 @@ import com.google.common.net.InetAddresses;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.net.FreePort;
 import flip.agent.os.Threads;
@@ -50,7 +50,7 @@ final class DatagramRelay implements DemoNetwork {
      *
      * @param reason why the network is not real
      */
-    DatagramRelay(String reason) throws CommandFailed {
+    DatagramRelay(String reason) throws CliException {
         this.reason = reason;
         try {
             selector = Selector.open();
@@ -68,7 +68,7 @@ final class DatagramRelay implements DemoNetwork {
                 ports.add(port);
             }
         } catch (IOException | UncheckedIOException e) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "cannot listen on the loopback addresses 127.0.1.*: " + e.getMessage());
         }

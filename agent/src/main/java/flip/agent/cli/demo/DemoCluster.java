@@ -2,7 +2,7 @@ package flip.agent.cli.demo;
 
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
 import flip.agent.dump.PrivateFile;
@@ -54,7 +54,7 @@ final class DemoCluster implements AutoCloseable {
      * @param launcher program that starts an agent
      * @param folder for all files
      */
-    DemoCluster(Path launcher, Path folder, DemoNetwork network) throws CommandFailed {
+    DemoCluster(Path launcher, Path folder, DemoNetwork network) throws CliException {
         this.launcher = launcher;
         this.folder = folder;
         this.network = network;
@@ -67,7 +67,7 @@ final class DemoCluster implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED, "cannot write in " + folder + ": " + e.getMessage());
         }
     }
@@ -92,12 +92,12 @@ final class DemoCluster implements AutoCloseable {
     }
 
     /** Starts a host with its agent. A cable that was pulled stays pulled. */
-    void powerOn(int server) throws CommandFailed {
+    void powerOn(int server) throws CliException {
         List<String> command = new ArrayList<>(network.connect(server, isPlugged(server)));
         command.addAll(List.of("sh", "-c", HOST, "flip-host", file(server, "").toString()));
         command.addAll(List.of(launcher.toString(), "agent", "-n", DemoConfig.SERVERS.get(server)));
         command.addAll(List.of("-c", file(server, "flip.json").toString()));
-        hosts.put(server, Leash.start(command));
+        hosts.put(server, ChildProcess.start(command));
     }
 
     /** Ends a host as a power cut does. */
@@ -105,7 +105,7 @@ final class DemoCluster implements AutoCloseable {
         Process host = hosts.remove(server);
         if (host != null) {
             network.plug(server, false); // It must not even say that its agent is gone.
-            Leash.end(host);
+            ChildProcess.end(host);
         }
     }
 
@@ -152,7 +152,7 @@ final class DemoCluster implements AutoCloseable {
     private Optional<StatusReport> report(int server) {
         try {
             return Optional.of(new AdminClient(file(server, "flip.sock")).status());
-        } catch (CommandFailed e) {
+        } catch (CliException e) {
             return Optional.empty(); // The agent is starting, or on its way out.
         }
     }

@@ -1,6 +1,6 @@
 package flip.agent.cli.demo;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
 import flip.agent.os.ProcessLauncher;
@@ -54,17 +54,17 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean tour;
 
     @Override
-    public Integer call() throws CommandFailed, IOException, InterruptedException {
+    public Integer call() throws CliException, IOException, InterruptedException {
         Path launcher = Path.of(System.getProperty("flip.home", ""), "bin", "flip");
         if (!Files.isExecutable(launcher)) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "the demo starts agents with bin/flip: start it with that, too");
         }
         Path folder = Files.createTempDirectory(TemporaryFolder.path(), "flip-demo-");
         String terminal = stty("-g").output().strip();
         Process cleaner =
-                Leash.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
+                ChildProcess.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
         DemoCluster cluster = new DemoCluster(launcher, folder, network());
         // However the demo ends, also by a signal.
         Runtime.getRuntime()
@@ -73,7 +73,7 @@ public final class DemoCommand implements Callable<Integer> {
         TextColors textColors = TextColors.ofOutput();
         if (tour) {
             out.println(cluster.title(textColors));
-            new DemoTour(cluster, out, textColors).run();
+            new DemoScenario(cluster, out, textColors).run();
         } else {
             if (TextColors.isTerminal(0)) {
                 stty("-icanon -echo min 1"); // Each key arrives at once.
@@ -84,17 +84,17 @@ public final class DemoCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static DemoNetwork network() throws CommandFailed {
+    private static DemoNetwork network() throws CliException {
         try {
             return new VirtualSwitch();
-        } catch (CommandFailed e) {
+        } catch (CliException e) {
             return new DatagramRelay(String.valueOf(e.getMessage()));
         }
     }
 
     private static void end(DemoCluster cluster, Process cleaner) {
         cluster.close();
-        Leash.end(cleaner);
+        ChildProcess.end(cleaner);
     }
 
     private static ProcessLauncher.Result stty(String arguments) {

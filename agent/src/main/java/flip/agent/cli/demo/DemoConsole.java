@@ -1,6 +1,6 @@
 package flip.agent.cli.demo;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import java.io.IOException;
@@ -54,7 +54,7 @@ final class DemoConsole {
     }
 
     /** Shows the servers until somebody presses q, or nobody reads any more. */
-    void run(InputStream keys) throws CommandFailed, IOException, InterruptedException {
+    void run(InputStream keys) throws CliException, IOException, InterruptedException {
         for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
             cluster.powerOn(server);
         }
@@ -73,7 +73,7 @@ final class DemoConsole {
         }
     }
 
-    private void press(char key) throws CommandFailed {
+    private void press(char key) throws CliException {
         int servers = DemoConfig.SERVERS.size();
         int number = key - '1';
         if (number >= 0 && number < servers) {
@@ -87,7 +87,7 @@ final class DemoConsole {
         }
     }
 
-    private void togglePower(int server) throws CommandFailed {
+    private void togglePower(int server) throws CliException {
         String id = DemoConfig.SERVERS.get(server);
         if (cluster.isOn(server)) {
             begin(id + " loses its power.");

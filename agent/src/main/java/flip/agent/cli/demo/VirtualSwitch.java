@@ -2,7 +2,7 @@ package flip.agent.cli.demo;
 
 import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.os.ProcessLauncher;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +43,10 @@ final class VirtualSwitch implements DemoNetwork {
     /** The driver sets the prefix 32. The own address of a host has 24. */
     private static final Pattern HELD = Pattern.compile("inet (\\S+)/32 ");
 
-    private final Process lan = Leash.start(List.of("unshare", "-n", "sh", "-c", SWITCH));
+    private final Process lan = ChildProcess.start(List.of("unshare", "-n", "sh", "-c", SWITCH));
 
     /** Makes the switch. Fails if this user or this kernel cannot. */
-    VirtualSwitch() throws CommandFailed {}
+    VirtualSwitch() throws CliException {}
 
     @Override
     public String description() {
@@ -90,7 +90,7 @@ final class VirtualSwitch implements DemoNetwork {
 
     @Override
     public void close() {
-        Leash.end(lan);
+        ChildProcess.end(lan);
     }
 
     /** Runs {@code ip} in the namespace of a process. It may fail when that is just ending. */

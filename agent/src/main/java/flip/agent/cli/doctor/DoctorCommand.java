@@ -5,7 +5,7 @@ import com.google.common.base.Splitter;
 import com.google.gson.GsonBuilder;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
 import flip.agent.cli.common.Table;
@@ -105,14 +105,14 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         Optional<StatusReport> agent = agent(settings, findings);
         List<SystemSpec> systems =
-                settings.catalog().systems().values().stream()
+                settings.clusterSpec().systems().values().stream()
                         .filter(spec -> spec.servers().contains(settings.self()))
                         .toList();
         List<SystemSpec> addresses = systems.stream().filter(DoctorCommand::usesOurTools).toList();
         findings.addAll(new HostCheck(addresses, path()).findings());
         findings.addAll(
                 OtherInterfacesCheck.findings(
-                        WatchedAddresses.all(settings.catalog(), settings.self())));
+                        WatchedAddresses.all(settings.clusterSpec(), settings.self())));
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
             findings.addAll(NeighboursCheck.findings(systems));
@@ -124,14 +124,15 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.add(
                 new DiskCheck(
                                 settings.dataDir(),
-                                settings.catalog().configuration().timing().guard())
+                                settings.clusterSpec().configuration().timing().guard())
                         .finding());
         findings.addAll(new ServiceCheck(agent, SandboxCheck.of(systems, settings)).findings());
         return findings;
     }
 
     private static boolean usesOurTools(SystemSpec spec) {
-        return WatchedAddresses.isBuiltIn(spec) || spec.tool().name(Verb.DOWN).contains("ip_down");
+        return WatchedAddresses.isBuiltIn(spec)
+                || spec.resourceAgent().name(Verb.DOWN).contains("ip_down");
     }
 
     /** The status of the agent that runs here, from any of the sockets that it may have. */
@@ -149,7 +150,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     return Optional.of(report);
                 }
                 trouble = "the agent at " + each + " is that of " + report.server();
-            } catch (CommandFailed e) {
+            } catch (CliException e) {
                 trouble = trouble.isEmpty() ? String.valueOf(e.getMessage()) : trouble;
             }
         }

@@ -1,8 +1,8 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.config.ToolReader;
+import flip.agent.config.ResourceAgentReader;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -27,7 +27,9 @@ final class HostCheck {
      */
     HostCheck(List<SystemSpec> systems, List<Path> path) {
         this.systems = systems;
-        this.hasDriver = systems.stream().anyMatch(spec -> spec.tool() instanceof Tool.Driver);
+        this.hasDriver =
+                systems.stream()
+                        .anyMatch(spec -> spec.resourceAgent() instanceof ResourceAgent.Driver);
         this.path = path;
     }
 
@@ -60,11 +62,11 @@ final class HostCheck {
     }
 
     private List<Finding> programs() {
-        Finding tool =
+        Finding resourceAgent =
                 hasDriver
                         ? program(
                                 "nft",
-                                systems.stream().anyMatch(ToolReader::hasKernelLease),
+                                systems.stream().anyMatch(ResourceAgentReader::hasKernelLease),
                                 "there is no kernel lease, and packets still arrive while an"
                                         + " address is released",
                                 "nftables")
@@ -86,7 +88,7 @@ final class HostCheck {
                                 ? "ip_driver does not start"
                                 : "addresses are announced late or not at all",
                         "perl-base"),
-                tool);
+                resourceAgent);
     }
 
     /**

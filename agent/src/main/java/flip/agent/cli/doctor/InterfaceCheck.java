@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import flip.agent.config.WatchedAddresses;
 import flip.agent.os.Interfaces;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -63,7 +63,7 @@ final class InterfaceCheck {
                             check,
                             "has no carrier, so other servers hold system " + system.name(),
                             "look at its cable, or run `ip link set dev "
-                                    + ShellWords.quoted(name)
+                                    + ShellQuoting.quoted(name)
                                     + " up`"));
         }
         // The kernel drops all routes of an interface together with its last IPv4 address.

@@ -5,7 +5,7 @@ import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.config.Settings;
 import flip.agent.net.ListenAddress;
-import flip.agent.os.HostNames;
+import flip.agent.os.HostNameResolver;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class MembersCheck {
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         Server self =
-                settings.catalog().configuration().roster().find(settings.self()).orElseThrow();
+                settings.clusterSpec().configuration().roster().find(settings.self()).orElseThrow();
         int port = self.port();
         if (agent.isEmpty()) {
             findings.add(port(port));
@@ -53,7 +53,7 @@ final class MembersCheck {
                             "any user of this host can take the agent's packets, because it listens on a link-local address",
                             "choose a `port` below " + FIRST_USER_PORT));
         }
-        for (Server server : settings.catalog().configuration().roster().servers()) {
+        for (Server server : settings.clusterSpec().configuration().roster().servers()) {
             if (!server.id().equals(settings.self())) {
                 Optional<ServerReport> seen =
                         agent.flatMap(
@@ -69,7 +69,7 @@ final class MembersCheck {
     /** An empty data_dir leaves only the voters of the file (docs/internals/attacks.md, M17). */
     private Optional<Finding> missingVoters(StatusReport report) {
         List<String> listed =
-                settings.catalog().configuration().roster().voters().stream()
+                settings.clusterSpec().configuration().roster().voters().stream()
                         .map(ServerId::value)
                         .toList();
         List<String> missing =
@@ -94,7 +94,7 @@ final class MembersCheck {
      */
     private Optional<Finding> source(Server self, Server other) {
         try (DatagramSocket socket = new DatagramSocket(null)) {
-            List<InetAddress> own = HostNames.SYSTEM.lookUp(self.host());
+            List<InetAddress> own = HostNameResolver.SYSTEM.lookUp(self.host());
             InetAddress listening = ListenAddress.of(settings.bindHost());
             InetAddress first =
                     own.stream()
@@ -102,7 +102,7 @@ final class MembersCheck {
                             .findFirst()
                             .orElse(own.get(0));
             socket.bind(new InetSocketAddress(ListenAddress.source(listening, first), 0));
-            List<InetAddress> others = HostNames.SYSTEM.lookUp(other.host());
+            List<InetAddress> others = HostNameResolver.SYSTEM.lookUp(other.host());
             if (others.stream().distinct().count() > 1) {
                 return Optional.of(
                         Finding.warn(
@@ -153,7 +153,7 @@ final class MembersCheck {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(
                     new InetSocketAddress(
-                            HostNames.SYSTEM.lookUp(server.host()).get(0), server.port()));
+                            HostNameResolver.SYSTEM.lookUp(server.host()).get(0), server.port()));
             return Finding.ok(
                     check, "there is a route to " + where + "; only a running agent knows more");
         } catch (IOException | IllegalArgumentException e) {

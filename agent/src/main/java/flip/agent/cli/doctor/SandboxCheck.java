@@ -31,7 +31,7 @@ final class SandboxCheck {
     static SandboxCheck of(List<SystemSpec> systems, Settings settings) {
         return new SandboxCheck(
                 systems.stream()
-                        .flatMap(spec -> Stream.of(Verb.values()).map(spec.tool()::name))
+                        .flatMap(spec -> Stream.of(Verb.values()).map(spec.resourceAgent()::name))
                         .toList(),
                 List.of(settings.dataDir(), FileAccess.folderOf(settings.adminSocket())));
     }

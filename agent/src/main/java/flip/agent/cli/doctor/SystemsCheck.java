@@ -2,17 +2,17 @@ package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.ResourceAgentReader;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
-import flip.agent.config.ToolReader;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.os.ProcessLauncher;
-import flip.agent.script.OfferedPrograms;
-import flip.agent.script.ScriptFolders;
-import flip.agent.script.ScriptFolders.Found;
+import flip.agent.script.ProgramAllowlist;
+import flip.agent.script.ScriptResolver;
+import flip.agent.script.ScriptResolver.Found;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Tool;
 import flip.systems.catalog.Verb;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,58 +36,58 @@ final class SystemsCheck {
                             + " chain leave { type filter hook output priority 0; }; }");
 
     private final List<SystemSpec> systems;
-    private final ScriptFolders folders;
+    private final ScriptResolver folders;
     private final List<String> unlisted;
     private final ScriptsDirs dirs;
     private final Optional<StatusReport> agent;
 
     SystemsCheck(List<SystemSpec> systems, Settings settings, Optional<StatusReport> agent) {
         this.systems = systems;
-        OfferedPrograms programs =
-                OfferedPrograms.of(
+        ProgramAllowlist programs =
+                ProgramAllowlist.of(
                         settings.scriptsDirs(),
-                        Optional.of(settings.catalog()),
+                        Optional.of(settings.clusterSpec()),
                         settings.dataDir(),
-                        new AgreedCatalogReader(settings.self()));
+                        new AgreedSpecReader(settings.self()));
         this.folders = programs.folders();
-        this.unlisted = programs.leftOver(settings.catalog());
+        this.unlisted = programs.leftOver(settings.clusterSpec());
         this.agent = agent;
         this.dirs = settings.scriptsDirs();
     }
 
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
-        Set<String> tools = new TreeSet<>();
+        Set<String> resourceAgents = new TreeSet<>();
         for (SystemSpec spec : systems) {
-            tools.add(spec.tool().name(Verb.ALIVE));
-            tools.add(spec.tool().name(Verb.DOWN));
-            OfferedPrograms.missing(spec, dirs)
+            resourceAgents.add(spec.resourceAgent().name(Verb.ALIVE));
+            resourceAgents.add(spec.resourceAgent().name(Verb.DOWN));
+            ProgramAllowlist.missing(spec, dirs)
                     .forEach(why -> findings.add(Finding.fail("system " + spec.name(), why, "")));
         }
-        tools.stream()
-                .filter(name -> !name.startsWith(Tool.PLUGIN))
-                .map(this::tool)
+        resourceAgents.stream()
+                .filter(name -> !name.startsWith(ResourceAgent.PLUGIN))
+                .map(this::resourceAgent)
                 .forEach(findings::add);
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "list it")));
         systems.stream().map(this::killed).forEach(findings::add);
-        if (systems.stream().anyMatch(ToolReader::hasKernelLease)) {
+        if (systems.stream().anyMatch(ResourceAgentReader::hasKernelLease)) {
             findings.add(kernel());
         }
         return findings;
     }
 
-    private Finding tool(String name) {
+    private Finding resourceAgent(String name) {
         Found found = folders.find(name);
         if (found instanceof Found.Script script) {
             return Finding.ok("script " + name, "is " + script.file());
         }
-        String reason = ((Found.Nothing) found).reason();
+        String reason = ((Found.Missing) found).reason();
         return Finding.fail("script " + name, reason, "");
     }
 
     private Finding killed(SystemSpec spec) {
         String check = "system " + spec.name();
-        if (!(spec.tool() instanceof Tool.Driver driver)) {
+        if (!(spec.resourceAgent() instanceof ResourceAgent.Driver driver)) {
             String found =
                     "is held by scripts: it stays when the agent is killed, until `flip release`"
                             + " runs";

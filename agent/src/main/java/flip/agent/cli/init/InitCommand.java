@@ -6,7 +6,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.HostAddress;
@@ -115,10 +115,10 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         Path target = file.toAbsolutePath().normalize();
         if (!force && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     target
                             + " is there already, and stays as it is: name another file with -o,"
@@ -135,7 +135,7 @@ public final class InitCommand implements Callable<Integer> {
             Files.writeString(draft, cluster.toJson(SharedSecrets.random()));
             put(draft, target);
         } catch (IOException e) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     target
                             + " cannot be written: "
@@ -177,10 +177,10 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private NewCluster cluster() throws CommandFailed, IOException {
+    private NewCluster cluster() throws CliException, IOException {
         if (!isTerminal.getAsBoolean()
                 && (servers.isEmpty() || addresses.isEmpty() || networkInterface.isEmpty())) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.USAGE,
                     "there is no terminal to ask for the rest: name the servers, --address and"
                             + " --interface, as in `"
@@ -214,13 +214,13 @@ public final class InitCommand implements Callable<Integer> {
 
     /** Makes a cluster of some words, or says in one sentence why they cannot be used. */
     private interface Check {
-        NewCluster of(List<String> words) throws CommandFailed;
+        NewCluster of(List<String> words) throws CliException;
     }
 
     /** The words that are given, or else asked for until they can be used. */
     private List<String> answer(
             List<String> given, BufferedReader typed, String question, Check check)
-            throws CommandFailed, IOException {
+            throws CliException, IOException {
         if (!given.isEmpty()) {
             check.of(given);
             return given;
@@ -232,7 +232,7 @@ public final class InitCommand implements Callable<Integer> {
             String line = typed.readLine();
             if (line == null) {
                 out.println();
-                throw new CommandFailed(ExitCode.FAILED, "no answer came: nothing was written");
+                throw new CliException(ExitCode.FAILED, "no answer came: nothing was written");
             }
             List<String> words = WORDS.splitToList(line);
             try {
@@ -240,7 +240,7 @@ public final class InitCommand implements Callable<Integer> {
                     check.of(words);
                     return words;
                 }
-            } catch (CommandFailed e) {
+            } catch (CliException e) {
                 out.println("  " + e.getMessage());
             }
         }
@@ -248,7 +248,7 @@ public final class InitCommand implements Callable<Integer> {
 
     /** The cluster, if its configuration has no error. */
     private NewCluster checked(List<String> servers, List<String> addresses, String device)
-            throws CommandFailed {
+            throws CliException {
         Map<String, String> all = new LinkedHashMap<>();
         for (String server : servers) {
             List<String> parts = Splitter.on('=').limit(2).splitToList(server);
@@ -296,8 +296,8 @@ public final class InitCommand implements Callable<Integer> {
         return cluster;
     }
 
-    private static CommandFailed refused(String sentence) {
-        return new CommandFailed(ExitCode.USAGE, sentence);
+    private static CliException refused(String sentence) {
+        return new CliException(ExitCode.USAGE, sentence);
     }
 
     /** The source tree that flip was started from; empty when flip is installed. */

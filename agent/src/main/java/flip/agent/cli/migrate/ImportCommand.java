@@ -1,6 +1,6 @@
 package flip.agent.cli.migrate;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
 import flip.agent.config.ConfigurationFile;
@@ -85,7 +85,7 @@ public final class ImportCommand implements Callable<Integer> {
     public ImportCommand() {}
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         Translation translation = translated();
         if (!Collections.disjoint(translation.servers().keySet(), arbiters.keySet())) {
             throw failed("the arbiter has the name of another server: give it its own");
@@ -120,7 +120,7 @@ public final class ImportCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Translation translated() throws CommandFailed {
+    private Translation translated() throws CliException {
         Translation translation = new Translation();
         try {
             String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
@@ -139,7 +139,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private void write(String json) throws CommandFailed {
+    private void write(String json) throws CliException {
         try (OutputStream out = PrivateFile.create(target)) {
             out.write(json.getBytes(StandardCharsets.UTF_8));
         } catch (FileAlreadyExistsException e) {
@@ -153,8 +153,8 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private static CommandFailed failed(String why) {
-        return new CommandFailed(
+    private static CliException failed(String why) {
+        return new CliException(
                 ExitCode.FAILED, TextSanitizer.printableJson(why) + "\nno file is written");
     }
 }

@@ -4,7 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import flip.agent.config.AddressConfig;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -210,7 +210,7 @@ final class VrrpSystem {
                     "change",
                     shell(
                             "[ \"$FLIP_DATUM\" = "
-                                    + ShellWords.quoted(first)
+                                    + ShellQuoting.quoted(first)
                                     + " ] || exit 0; case $FLIP_OWNER in \"$FLIP_SERVER\") "
                                     + master
                                     + ";; *) "
@@ -233,7 +233,7 @@ final class VrrpSystem {
                                     commands.add(
                                             it
                                                     + kind
-                                                    + ShellWords.quoted(block.value())
+                                                    + ShellQuoting.quoted(block.value())
                                                     + " "
                                                     + state
                                                     + " 0"));

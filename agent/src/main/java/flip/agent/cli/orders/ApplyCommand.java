@@ -1,9 +1,9 @@
 package flip.agent.cli.orders;
 
-import flip.agent.api.OrderAnswer;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.api.CommandResponse;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.json.Problems;
 import flip.membership.protocol.ServerId;
@@ -28,22 +28,23 @@ final class ApplyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The new configuration.")
     private Path file = Path.of("");
 
-    @Mixin private final Consent consent;
+    @Mixin private final ConfirmationPrompt consent;
 
-    @Mixin private OrderClient client = new OrderClient();
+    @Mixin private CommandClient client = new CommandClient();
 
     ApplyCommand(InputStream in) {
-        consent = new Consent(in);
+        consent = new ConfirmationPrompt(in);
     }
 
     @Override
-    public Integer call() throws CommandFailed, IOException {
-        Map<String, Object> request = OrderClient.request("apply", "configuration", clusterPart());
-        OrderAnswer preview = client.send(request, true);
+    public Integer call() throws CliException, IOException {
+        Map<String, Object> request =
+                CommandClient.request("apply", "configuration", clusterPart());
+        CommandResponse preview = client.send(request, true);
         if (client.isDryRun()) {
             return client.print(preview);
         }
-        if (!preview.outcome().equals(OrderAnswer.UNCHANGED)) {
+        if (!preview.outcome().equals(CommandResponse.UNCHANGED)) {
             client.printPreview(preview);
             consent.require("Apply this?");
         }
@@ -53,21 +54,21 @@ final class ApplyCommand implements Callable<Integer> {
     }
 
     /** Reads the file here, so that no key leaves it, and each error has its line. */
-    private String clusterPart() throws CommandFailed {
+    private String clusterPart() throws CliException {
         Problems problems;
         try {
             problems = new Problems(file.toString(), ConfigurationFile.text(file), false);
-        } catch (ConfigurationFile.Unreadable e) {
-            throw new CommandFailed(
+        } catch (ConfigurationFile.UnreadableFileException e) {
+            throw new CliException(
                     ExitCode.FAILED, file + ": " + e.getMessage() + ". " + e.remedy());
         }
         try {
-            return new AgreedCatalogReader(new ServerId("nobody"))
+            return new AgreedSpecReader(new ServerId("nobody"))
                     .check(problems)
                     .configuration()
                     .text();
         } catch (IllegalArgumentException e) {
-            throw new CommandFailed(ExitCode.FAILED, file + " has errors: nothing changes");
+            throw new CliException(ExitCode.FAILED, file + " has errors: nothing changes");
         } finally {
             problems.all().forEach(problem -> client.err().println(problem.report()));
         }

@@ -2,22 +2,22 @@ package flip.agent.cli.orders;
 
 import com.google.common.collect.Lists;
 import com.google.gson.JsonParseException;
-import flip.agent.api.Answers;
+import flip.agent.api.ApiJson;
 import flip.agent.api.ConfigReport;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.AgreedCatalogReader;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigEdit;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problems;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import flip.agent.os.TextSanitizer;
-import flip.agent.script.OfferedPrograms;
+import flip.agent.script.ProgramAllowlist;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Catalog;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -64,21 +64,21 @@ final class ConfigCommand implements Callable<Integer> {
                     "Write it into this server's own file. Its key and its own settings stay. Asks first if the file would get a new program.")
     private boolean save;
 
-    @Mixin private final Consent consent;
+    @Mixin private final ConfirmationPrompt consent;
 
-    @Mixin private Question question = new Question();
+    @Mixin private QueryCommand question = new QueryCommand();
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
     ConfigCommand(InputStream in) {
-        consent = new Consent(in);
+        consent = new ConfirmationPrompt(in);
     }
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         ConfigReport report = question.ask(PATH, ConfigReport.class);
         if (!save) {
-            return question.print(report, List.of(Answers.write(report.configuration())));
+            return question.print(report, List.of(ApiJson.write(report.configuration())));
         }
         question.client().requireTrustedAgent(); // Its answer names the file to be written.
         Path file = Path.of(report.file());
@@ -91,24 +91,24 @@ final class ConfigCommand implements Callable<Integer> {
                             new ConfigEdit(old).clusterPartOf(report.configuration()).text());
             requireSameDataDir(old, text, report);
             requireSameId(old, text, report);
-            requireAllInEffect(Answers.write(report.configuration()));
-            confirmPrograms(old, Answers.write(report.configuration()));
+            requireAllInEffect(ApiJson.write(report.configuration()));
+            confirmPrograms(old, ApiJson.write(report.configuration()));
             Path real = file.toRealPath();
             before = real.resolveSibling(real.getFileName() + ".old");
             // A later chmod of the file would miss the copy, so that is private from the start.
             write(before, old, real, PosixFilePermissions.fromString("rw-------"));
             write(real, text, real, Files.getPosixFilePermissions(real));
-        } catch (ConfigurationFile.Unreadable e) {
-            throw new CommandFailed(ExitCode.FAILED, cannot + e.getMessage() + ". " + e.remedy());
+        } catch (ConfigurationFile.UnreadableFileException e) {
+            throw new CliException(ExitCode.FAILED, cannot + e.getMessage() + ". " + e.remedy());
         } catch (JsonParseException | IllegalStateException e) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED, cannot + "it is no JSON object; `flip validate` says where");
         } catch (IOException e) {
-            throw new CommandFailed(ExitCode.FAILED, cannot + e);
+            throw new CliException(ExitCode.FAILED, cannot + e);
         }
         question.ask(PATH, ConfigReport.class); // The agent looks at its file after each question.
         String message = file + " has the configuration in force";
-        String undo = ShellWords.line("mv", before.toString(), file.toString());
+        String undo = ShellQuoting.line("mv", before.toString(), file.toString());
         return question.print(
                 Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
     }
@@ -118,16 +118,16 @@ final class ConfigCommand implements Callable<Integer> {
      * agent would have forgotten its promises and its keys.
      */
     private static void requireSameDataDir(String old, String text, ConfigReport report)
-            throws CommandFailed {
+            throws CliException {
         Optional<Path> before = dataDir(old, report);
         Optional<Path> after = dataDir(text, report);
         if (before.isPresent() && after.isEmpty()) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "cannot save: this server would not start with that file. Is it still in the configuration? `flip config > new.json; flip apply --dry-run new.json` names other errors");
         }
         if (before.isPresent() && !after.equals(before)) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "cannot save: a server with the same address has come or gone, so the default data_dir would change. First add \"data_dir\": \"%s\" to %s"
                             .formatted(before.get(), report.file()));
@@ -139,14 +139,14 @@ final class ConfigCommand implements Callable<Integer> {
      * host.
      */
     private static void requireSameId(String old, String text, ConfigReport report)
-            throws CommandFailed {
+            throws CliException {
         LocalIdSource atStart = LocalIdSource.of(Optional.empty());
         Optional<ServerId> self = Optional.of(new ServerId(report.server()));
         Optional<ServerId> after = settings(text, report, atStart).map(Settings::self);
         // An agent that is started with its id needs neither file to tell it.
         if (!after.equals(self)
                 && !after.equals(settings(old, report, atStart).map(Settings::self))) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "cannot save: the agent would no longer find out which server it is. First add \"id\": \"%s\" to %s"
                             .formatted(report.server(), report.file()));
@@ -167,12 +167,12 @@ final class ConfigCommand implements Callable<Integer> {
     }
 
     /** A part without effect could hide a program, until a later edit gives it one. */
-    private static void requireAllInEffect(String inForce) throws CommandFailed {
+    private static void requireAllInEffect(String inForce) throws CliException {
         try {
-            new AgreedCatalogReader(NOBODY)
+            new AgreedSpecReader(NOBODY)
                     .check(new Problems("the configuration in force", inForce, true));
         } catch (IllegalArgumentException e) {
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.FAILED,
                     "cannot save: "
                             + TextSanitizer.printable(String.valueOf(e.getMessage()))
@@ -181,7 +181,7 @@ final class ConfigCommand implements Callable<Integer> {
     }
 
     /** The file decides which programs a server offers. Anybody with the key can name one. */
-    private void confirmPrograms(String old, String inForce) throws CommandFailed, IOException {
+    private void confirmPrograms(String old, String inForce) throws CliException, IOException {
         Set<String> added = programsIn(inForce).orElseThrow();
         programsIn(old).ifPresent(added::removeAll);
         if (!added.isEmpty()) {
@@ -195,18 +195,18 @@ final class ConfigCommand implements Callable<Integer> {
 
     /** Absolute paths, and programs with arguments, as command lines; empty for a broken text. */
     private static Optional<Set<String>> programsIn(String text) {
-        Catalog catalog;
+        ClusterSpec clusterSpec;
         try {
-            catalog = new AgreedCatalogReader(NOBODY).read(text);
+            clusterSpec = new AgreedSpecReader(NOBODY).read(text);
         } catch (IllegalArgumentException broken) {
             return Optional.empty();
         }
         Set<String> lines = new TreeSet<>();
-        OfferedPrograms.pathsIn(catalog).forEach(path -> lines.add(ShellWords.quoted(path)));
-        catalog.systems().values().stream()
+        ProgramAllowlist.pathsIn(clusterSpec).forEach(path -> lines.add(ShellQuoting.quoted(path)));
+        clusterSpec.systems().values().stream()
                 .flatMap(system -> system.supervision().programs().stream())
                 .filter(program -> !program.arguments().isEmpty())
-                .map(program -> Lists.transform(program.words(), ShellWords::quoted))
+                .map(program -> Lists.transform(program.words(), ShellQuoting::quoted))
                 .forEach(words -> lines.add(String.join(" ", words)));
         return Optional.of(lines);
     }

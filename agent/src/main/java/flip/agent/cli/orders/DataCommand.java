@@ -1,6 +1,6 @@
 package flip.agent.cli.orders;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,10 +34,10 @@ final class DataCommand {
                 description = "The addresses or jobs.")
         private List<String> data = List.of();
 
-        @Mixin private OrderClient client = new OrderClient();
+        @Mixin private CommandClient client = new CommandClient();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return client.run("data add", "system", system, "data", data);
         }
     }
@@ -57,10 +57,10 @@ final class DataCommand {
                 description = "The addresses or jobs.")
         private List<String> data = List.of();
 
-        @Mixin private OrderClient client = new OrderClient();
+        @Mixin private CommandClient client = new CommandClient();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return client.run("data remove", "system", system, "data", data);
         }
     }

@@ -1,10 +1,10 @@
 package flip.agent.cli.orders;
 
-import flip.agent.api.OrderAnswer;
-import flip.agent.api.OrderRequest;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.os.ShellWords;
+import flip.agent.os.ShellQuoting;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -31,21 +31,21 @@ final class DrainCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "ID", description = "The server.")
     private String server = "";
 
-    @Mixin private OrderNote note = new OrderNote();
+    @Mixin private ConstraintOptions note = new ConstraintOptions();
 
     @Option(
             names = "--at-once",
             description = "Move all addresses together, as always with more than 32.")
     private boolean atOnce;
 
-    @Mixin private OrderClient client = new OrderClient();
+    @Mixin private CommandClient client = new CommandClient();
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         Map<String, Object> drain =
-                OrderClient.request(
+                CommandClient.request(
                         "drain", "server", server, "for", note.length, "reason", note.reason);
-        OrderAnswer preview = client.send(drain, true);
+        CommandResponse preview = client.send(drain, true);
         if (client.isDryRun()) {
             return client.print(preview);
         }
@@ -62,16 +62,16 @@ final class DrainCommand implements Callable<Integer> {
         long revision = preview.revision();
         try {
             for (List<String> group : groups) {
-                OrderAnswer step = step(group.get(0), group.get(1), revision);
+                CommandResponse step = step(group.get(0), group.get(1), revision);
                 revision = step.revision();
                 if (!step.complete()) {
-                    throw new CommandFailed(
+                    throw new CliException(
                             ExitCode.UNFINISHED,
                             group.get(1)
                                     + " has not arrived at its next server: see `flip status`");
                 }
             }
-            OrderAnswer last = client.send(drain, false);
+            CommandResponse last = client.send(drain, false);
             String message =
                     last.message()
                             + ": "
@@ -80,7 +80,7 @@ final class DrainCommand implements Callable<Integer> {
                                     ? " data went, one after the other"
                                     : " data were to go");
             return client.print(
-                    new OrderAnswer(
+                    new CommandResponse(
                             last.outcome(),
                             last.revision(),
                             message,
@@ -88,24 +88,24 @@ final class DrainCommand implements Callable<Integer> {
                             List.of(),
                             preview.moves(),
                             last.complete()));
-        } catch (CommandFailed e) {
+        } catch (CliException e) {
             if (revision == preview.revision()) {
                 throw e;
             }
-            throw new CommandFailed(
+            throw new CliException(
                     ExitCode.UNFINISHED,
                     e.getMessage()
                             + "\n"
                             + server
                             + " is partly drained: run this again, or `"
-                            + ShellWords.flip("undrain", server)
+                            + ShellQuoting.flip("undrain", server)
                             + "`");
         }
     }
 
-    private OrderAnswer step(String system, String group, long revision) throws CommandFailed {
+    private CommandResponse step(String system, String group, long revision) throws CliException {
         return client.send(
-                OrderClient.request(
+                CommandClient.request(
                         "ban",
                         "server",
                         server,
@@ -116,7 +116,7 @@ final class DrainCommand implements Callable<Integer> {
                         "for",
                         STEP_LENGTH,
                         "reason",
-                        OrderRequest.DRAIN_STEP,
+                        CommandRequest.DRAIN_STEP,
                         "revision",
                         revision),
                 false);

@@ -1,7 +1,7 @@
 package flip.agent.cli.orders;
 
 import flip.agent.api.Explanation;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
@@ -34,10 +34,10 @@ final class ExplainCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "DATUM", description = "The address or job.")
     private String datum = "";
 
-    @Mixin private Question question = new Question();
+    @Mixin private QueryCommand question = new QueryCommand();
 
     @Override
-    public Integer call() throws CommandFailed {
+    public Integer call() throws CliException {
         String path =
                 "/v1/explain?system="
                         + URLEncoder.encode(system, StandardCharsets.UTF_8)

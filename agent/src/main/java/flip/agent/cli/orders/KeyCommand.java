@@ -1,7 +1,7 @@
 package flip.agent.cli.orders;
 
 import flip.agent.api.KeyReport;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
@@ -36,10 +36,10 @@ final class KeyCommand {
             footer = {"  flip key add"})
     static final class Add implements Callable<Integer> {
 
-        @Mixin private OrderClient client = new OrderClient();
+        @Mixin private CommandClient client = new CommandClient();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return client.run("key add");
         }
     }
@@ -61,10 +61,10 @@ final class KeyCommand {
                 description = "Go on although this server may be cut off. Repeat it for more.")
         private List<String> without = List.of();
 
-        @Mixin private OrderClient client = new OrderClient();
+        @Mixin private CommandClient client = new CommandClient();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return client.run("key use", "key", key, "without", without);
         }
     }
@@ -86,10 +86,10 @@ final class KeyCommand {
                 description = "Go on although this server may be cut off. Repeat it for more.")
         private List<String> without = List.of();
 
-        @Mixin private OrderClient client = new OrderClient();
+        @Mixin private CommandClient client = new CommandClient();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return client.run("key remove", "key", key, "without", without);
         }
     }
@@ -104,10 +104,10 @@ final class KeyCommand {
             },
             footer = "  flip key list")
     static final class ListKeys implements Callable<Integer> {
-        @Mixin private Question question = new Question();
+        @Mixin private QueryCommand question = new QueryCommand();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return question.show("/v1/keys", KeyReport.class, ListKeys::lines);
         }
 
@@ -118,8 +118,8 @@ final class KeyCommand {
                             it ->
                                     table.add(
                                             it.id(),
-                                            OrderClient.names(it.heldBy()),
-                                            OrderClient.names(it.usedBy())));
+                                            CommandClient.names(it.heldBy()),
+                                            CommandClient.names(it.usedBy())));
             List<String> lines =
                     new ArrayList<>(table.lines(TextColors.ofOutput(), Terminal.columns()));
             report.silent().forEach(it -> lines.add(it + " does not answer"));

@@ -1,6 +1,6 @@
 package flip.agent.cli.orders;
 
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -50,10 +50,10 @@ final class ServerCommand {
         @Option(names = "--no-vote", description = "Do not count for the quorum.")
         private boolean noVote;
 
-        @Mixin private OrderClient client = new OrderClient();
+        @Mixin private CommandClient client = new CommandClient();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return client.run(
                     "server add",
                     "server",
@@ -80,10 +80,10 @@ final class ServerCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The server.")
         private String server = "";
 
-        @Mixin private OrderClient client = new OrderClient();
+        @Mixin private CommandClient client = new CommandClient();
 
         @Override
-        public Integer call() throws CommandFailed {
+        public Integer call() throws CliException {
             return client.run("server remove", "server", server);
         }
     }

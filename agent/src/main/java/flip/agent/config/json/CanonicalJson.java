@@ -23,25 +23,25 @@ public final class CanonicalJson {
      * Merges two objects. Members of {@code over} replace those of {@code under}, except that two
      * objects are merged.
      */
-    public static Json.Members merged(Json.Members under, Json.Members over) {
+    public static Json.ObjectNode merged(Json.ObjectNode under, Json.ObjectNode over) {
         if (over.members().isEmpty()) {
             return under;
         }
         Map<String, Json.Member> all = new LinkedHashMap<>();
         under.members().forEach(member -> all.put(member.key(), member));
         over.members().forEach(member -> all.merge(member.key(), member, CanonicalJson::merged));
-        return new Json.Members(over.position(), ImmutableList.copyOf(all.values()));
+        return new Json.ObjectNode(over.position(), ImmutableList.copyOf(all.values()));
     }
 
     private static Json.Member merged(Json.Member under, Json.Member over) {
-        return under.value() instanceof Json.Members lower
-                        && over.value() instanceof Json.Members upper
+        return under.value() instanceof Json.ObjectNode lower
+                        && over.value() instanceof Json.ObjectNode upper
                 ? new Json.Member(over.key(), over.position(), merged(lower, upper))
                 : over;
     }
 
     private static void write(StringBuilder text, Json value) {
-        if (value instanceof Json.Members object) {
+        if (value instanceof Json.ObjectNode object) {
             String separator = "{";
             for (Json.Member member :
                     ImmutableList.sortedCopyOf(comparing(Json.Member::key), object.members())) {
@@ -52,7 +52,7 @@ public final class CanonicalJson {
                 separator = ",";
             }
             text.append(object.members().isEmpty() ? "{}" : "}");
-        } else if (value instanceof Json.Items list) {
+        } else if (value instanceof Json.ArrayNode list) {
             String separator = "[";
             for (Json item : list.items()) {
                 text.append(separator);
@@ -60,11 +60,11 @@ public final class CanonicalJson {
                 separator = ",";
             }
             text.append(list.items().isEmpty() ? "[]" : "]");
-        } else if (value instanceof Json.Text string) {
+        } else if (value instanceof Json.TextNode string) {
             writeText(text, string.value());
-        } else if (value instanceof Json.Amount number) {
+        } else if (value instanceof Json.NumberNode number) {
             text.append(number.spelling());
-        } else if (value instanceof Json.Flag flag) {
+        } else if (value instanceof Json.BooleanNode flag) {
             text.append(flag.value());
         } else {
             text.append("null");

@@ -17,16 +17,16 @@ public sealed interface Json {
 
     /** Text of a string, a number, true or false. Empty for any other value. */
     default Optional<String> scalar() {
-        if (this instanceof Text text) {
+        if (this instanceof TextNode text) {
             return Optional.of(text.value());
         }
-        return this instanceof Amount || this instanceof Flag
+        return this instanceof NumberNode || this instanceof BooleanNode
                 ? Optional.of(kind())
                 : Optional.empty();
     }
 
     /** Object. No key is in it twice. */
-    record Members(SourcePosition position, ImmutableList<Member> members) implements Json {
+    record ObjectNode(SourcePosition position, ImmutableList<Member> members) implements Json {
         @Override
         public String kind() {
             return "an object";
@@ -40,17 +40,17 @@ public sealed interface Json {
         }
 
         /** Object with that key; an empty one if there is none. */
-        public Members object(String key) {
+        public ObjectNode object(String key) {
             return find(key)
-                    .flatMap(value -> value.as(Members.class))
-                    .orElseGet(() -> new Members(position, ImmutableList.of()));
+                    .flatMap(value -> value.as(ObjectNode.class))
+                    .orElseGet(() -> new ObjectNode(position, ImmutableList.of()));
         }
 
         /** Items of the list with that key; none if there is no list. */
         public ImmutableList<Json> items(String key) {
             return find(key)
-                    .flatMap(value -> value.as(Items.class))
-                    .map(Items::items)
+                    .flatMap(value -> value.as(ArrayNode.class))
+                    .map(ArrayNode::items)
                     .orElse(ImmutableList.of());
         }
     }
@@ -63,7 +63,7 @@ public sealed interface Json {
     record Member(String key, SourcePosition position, Json value) {}
 
     /** List. */
-    record Items(SourcePosition position, ImmutableList<Json> items) implements Json {
+    record ArrayNode(SourcePosition position, ImmutableList<Json> items) implements Json {
         @Override
         public String kind() {
             return "a list";
@@ -71,7 +71,7 @@ public sealed interface Json {
     }
 
     /** String. */
-    record Text(SourcePosition position, String value) implements Json {
+    record TextNode(SourcePosition position, String value) implements Json {
         @Override
         public String kind() {
             return "a string";
@@ -83,7 +83,7 @@ public sealed interface Json {
      *
      * @param spelling without an exponent, and without leading or trailing zeros
      */
-    record Amount(SourcePosition position, String spelling) implements Json {
+    record NumberNode(SourcePosition position, String spelling) implements Json {
         @Override
         public String kind() {
             return spelling;
@@ -91,7 +91,7 @@ public sealed interface Json {
     }
 
     /** True or false. */
-    record Flag(SourcePosition position, boolean value) implements Json {
+    record BooleanNode(SourcePosition position, boolean value) implements Json {
         @Override
         public String kind() {
             return String.valueOf(value);
@@ -99,7 +99,7 @@ public sealed interface Json {
     }
 
     /** Null. */
-    record Nothing(SourcePosition position) implements Json {
+    record NullNode(SourcePosition position) implements Json {
         @Override
         public String kind() {
             return "null";

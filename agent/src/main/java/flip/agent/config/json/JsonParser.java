@@ -53,10 +53,10 @@ public final class JsonParser {
     }
 
     /** Exception: the text is over a limit, so the parser stops. */
-    private static final class TooMuch extends IOException {
+    private static final class LimitExceededException extends IOException {
         private static final long serialVersionUID = 1;
 
-        TooMuch(String sentence) {
+        LimitExceededException(String sentence) {
             super(sentence);
         }
     }
@@ -76,7 +76,7 @@ public final class JsonParser {
                 throw new AssertionError("more than one value, accepted strictly, at " + reader);
             }
             return Optional.of(value);
-        } catch (TooMuch e) {
+        } catch (LimitExceededException e) {
             problems.error(
                     source.place(skipped(), path),
                     String.valueOf(e.getMessage()),
@@ -91,18 +91,18 @@ public final class JsonParser {
     private Json value(String at) throws IOException {
         path = at;
         if (++values > MAX_VALUES) {
-            throw new TooMuch("the file has more than " + MAX_VALUES + " values");
+            throw new LimitExceededException("the file has more than " + MAX_VALUES + " values");
         }
         SourcePosition place = source.place(skipped(), at);
         return switch (reader.peek()) {
             case BEGIN_OBJECT -> members(at, place);
             case BEGIN_ARRAY -> items(at, place);
-            case STRING -> new Json.Text(place, reader.nextString());
+            case STRING -> new Json.TextNode(place, reader.nextString());
             case NUMBER -> number(place, reader.nextString());
-            case BOOLEAN -> new Json.Flag(place, reader.nextBoolean());
+            case BOOLEAN -> new Json.BooleanNode(place, reader.nextBoolean());
             case NULL -> {
                 reader.nextNull();
-                yield new Json.Nothing(place);
+                yield new Json.NullNode(place);
             }
             case END_ARRAY, END_OBJECT, NAME, END_DOCUMENT ->
                     throw new AssertionError("a strict reader gave no value at " + reader);
@@ -118,7 +118,8 @@ public final class JsonParser {
             SourcePosition start = source.place(skipped(), at);
             String key = reader.nextName();
             if (key.length() > MAX_KEY_LENGTH) {
-                throw new TooMuch("a key may have at most " + MAX_KEY_LENGTH + " characters");
+                throw new LimitExceededException(
+                        "a key may have at most " + MAX_KEY_LENGTH + " characters");
             }
             // After a stray brace, a secret stands in the place of a name.
             String shown = BELOW_SECRET.matcher(at).lookingAt() ? "***" : key;
@@ -140,7 +141,7 @@ public final class JsonParser {
             mark();
         }
         reader.endObject();
-        return new Json.Members(place, members.build());
+        return new Json.ObjectNode(place, members.build());
     }
 
     private Json items(String at, SourcePosition place) throws IOException {
@@ -153,17 +154,17 @@ public final class JsonParser {
             mark();
         }
         reader.endArray();
-        return new Json.Items(place, items.build());
+        return new Json.ArrayNode(place, items.build());
     }
 
     private Json number(SourcePosition place, String spelling) {
         if (spelling.length() <= MAX_NUMBER_LENGTH && !LONG_EXPONENT.matcher(spelling).find()) {
             BigDecimal value = new BigDecimal(spelling);
             BigDecimal plain = value.signum() == 0 ? BigDecimal.ZERO : value.stripTrailingZeros();
-            return new Json.Amount(place, plain.toPlainString());
+            return new Json.NumberNode(place, plain.toPlainString());
         }
         problems.error(place, "this number is too long", "No key needs such a number.");
-        return new Json.Amount(place, "0");
+        return new Json.NumberNode(place, "0");
     }
 
     /** Notes where the last token ended. Must come before the reader looks at the next one. */

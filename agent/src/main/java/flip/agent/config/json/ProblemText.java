@@ -11,7 +11,7 @@ public final class ProblemText {
 
     /** Value from the file, short enough for a sentence. */
     public static String shown(Json value) {
-        return value instanceof Json.Text text ? quoted(text.value()) : value.kind();
+        return value instanceof Json.TextNode text ? quoted(text.value()) : value.kind();
     }
 
     /** Quotes the beginning of a text. Keys are hidden first: a part of one is not recognised. */

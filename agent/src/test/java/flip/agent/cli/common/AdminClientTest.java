@@ -10,17 +10,17 @@ class AdminClientTest {
     void anErrorOfTheAgentCannotControlTheTerminal() {
         byte[] body = "{\"message\": \"no server \\u009b31m\"}".getBytes(StandardCharsets.UTF_8);
 
-        assertThat(new AdminClient.Answer(400, body).errorMessage())
+        assertThat(new AdminClient.Response(400, body).errorMessage())
                 .isEqualTo("no server \ufffd31m");
     }
 
     @Test
-    void noTextOfAnAnswerControlsTheTerminalAndAConfigurationStaysExact() throws CommandFailed {
+    void noTextOfAnAnswerControlsTheTerminalAndAConfigurationStaysExact() throws CliException {
         String json =
                 """
                 {"detail":"a\\u001b[2J\\nb","more":[{"x\\u0007":"\u009b"},7],"configuration":{"k":"\\n"}}""";
-        AdminClient.Answer answer =
-                new AdminClient.Answer(200, json.getBytes(StandardCharsets.UTF_8));
+        AdminClient.Response answer =
+                new AdminClient.Response(200, json.getBytes(StandardCharsets.UTF_8));
 
         assertThat(answer.<String>as(text -> text.replace('\ufffd', '?')))
                 .isEqualTo(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.TextColors;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -117,21 +117,21 @@ class DemoClusterTest {
         PrintWriter closed = new PrintWriter(Writer.nullWriter());
         closed.close();
         try (DemoCluster cluster = cluster(folder.resolve("flip"), false)) {
-            DemoTour tour = new DemoTour(cluster, closed, new TextColors(false));
+            DemoScenario tour = new DemoScenario(cluster, closed, new TextColors(false));
 
             assertThatThrownBy(tour::run)
-                    .isInstanceOf(CommandFailed.class)
+                    .isInstanceOf(CliException.class)
                     .hasMessageContaining("nobody reads");
             assertThat(cluster.isOn(0)).isFalse();
         }
     }
 
     /** A cluster in a folder of its own. Namespaces need root. */
-    private DemoCluster cluster(Path launcher, boolean isReal) throws CommandFailed {
+    private DemoCluster cluster(Path launcher, boolean isReal) throws CliException {
         DemoNetwork network;
         try {
             network = isReal ? new VirtualSwitch() : new DatagramRelay("it is a test");
-        } catch (CommandFailed e) {
+        } catch (CliException e) {
             return Assumptions.abort(e.getMessage());
         }
         return new DemoCluster(launcher, folder.resolve("demo"), network);

@@ -253,16 +253,16 @@ class DoctorCommandTest {
         return new Ended(code, findings);
     }
 
-    private List<SystemSpec> systems(String tool) throws IOException {
-        Path file = file(tool, "{\"interface\": \"lo\"}");
+    private List<SystemSpec> systems(String resourceAgent) throws IOException {
+        Path file = file(resourceAgent, "{\"interface\": \"lo\"}");
         ReadResult readResult =
                 ConfigurationFile.read(file, new LocalIdSource.Named("flip1"), true);
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
         return List.copyOf(
-                ((ReadResult.Accepted) readResult).settings().catalog().systems().values());
+                ((ReadResult.Accepted) readResult).settings().clusterSpec().systems().values());
     }
 
-    private Path file(String tool, String config) throws IOException {
+    private Path file(String resourceAgent, String config) throws IOException {
         Path file = folder.resolve("flip.json");
         Files.writeString(
                 file,
@@ -279,7 +279,7 @@ class DoctorCommandTest {
                                 folder.resolve("scripts"),
                                 folder.resolve("s"),
                                 port,
-                                tool,
+                                resourceAgent,
                                 config));
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }

@@ -3,7 +3,7 @@ package flip.agent.cli.init;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import flip.agent.cli.common.CommandFailed;
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -60,7 +60,7 @@ class InitCommandTest {
                         .setExecutionExceptionHandler(
                                 (thrown, command, all) -> {
                                     failure.write(String.valueOf(thrown.getMessage()));
-                                    return ((CommandFailed) thrown).exitCode();
+                                    return ((CliException) thrown).exitCode();
                                 })
                         .execute(arguments.toArray(String[]::new));
         return new Ended(code, out.toString(), failure.toString());

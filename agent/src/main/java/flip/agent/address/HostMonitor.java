@@ -1,0 +1,342 @@
+package flip.agent.address;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import flip.agent.driver.DriverRegistry;
+import flip.agent.driver.DriverStatus;
+import flip.agent.os.Interfaces;
+import flip.agent.os.Threads;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.net.InetAddress;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks, every few seconds, which of the configured addresses are on this host, and which of their
+ * interfaces are missing or have no carrier. A person, or the configuration of the network, may
+ * have put an address here that belongs to another server.
+ */
+public final class HostMonitor implements AutoCloseable {
+    private static final Duration PERIOD = Duration.ofSeconds(5);
+
+    /** Pause before another look at what is missing: it may only be restarting. */
+    private static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
+
+    /** The same for a lost carrier. In this time, the others say whether they lost theirs, too. */
+    private static final Duration CARRIER_POLL_PERIOD = Duration.ofMillis(100);
+
+    /** Looks in a row that are left out while the address watch reports no change. */
+    private static final int SKIPPED_POLLS = 5;
+
+    /** Looks after a change. Some findings need two in a row, and the first may come too early. */
+    private static final int POLLS_AFTER_CHANGE = 3;
+
+    private static final String UNREADABLE = "the addresses of this host cannot be listed: {}";
+    private static final Logger log = LoggerFactory.getLogger(HostMonitor.class);
+
+    /**
+     * Result of a look.
+     *
+     * @param present data whose address is on its interface here, whoever put it there
+     * @param absent data whose address is not
+     * @param lacking why this host cannot hold a system, by its name
+     */
+    public record Findings(
+            ImmutableSet<DatumName> present,
+            ImmutableSet<DatumName> absent,
+            ImmutableMap<String, Event.Checked> lacking) {}
+
+    private final ServerId self;
+    private final InetAddress own;
+    private final Consumer<Findings> found;
+    private final ScheduledExecutorService executor = Threads.scheduler("flip-look");
+    private final ScheduledExecutorService toolExecutor = Threads.scheduler("flip-tools");
+    private final DriverRegistry drivers;
+    private Future<?> next = CompletableFuture.completedFuture(null);
+
+    /** Whether a failure or a change has asked for the next look. */
+    private boolean soon;
+
+    /** Whether a look at the carriers waits already. Links may change by the thousand. */
+    private final AtomicBoolean linksChanged = new AtomicBoolean();
+
+    private final Function<String, Optional<String>> whyNotRun;
+
+    /** Look at the scripts and drivers. A file system that hangs must not hold up the others. */
+    private Future<?> resourceAgents = CompletableFuture.completedFuture(null);
+
+    private volatile ImmutableList<String> toolProblems = ImmutableList.of();
+
+    /** Looks that are still due. Below zero, it counts those that were left out. */
+    private final AtomicInteger looksDue = new AtomicInteger(POLLS_AFTER_CHANGE);
+
+    private volatile BooleanSupplier isWatched = () -> false;
+
+    private volatile ClusterSpec clusterSpec;
+
+    /** Interfaces that matter here, and those that had a carrier, at the last look. */
+    private ImmutableSet<String> interfaces = ImmutableSet.of();
+
+    private ImmutableSet<String> connected = ImmutableSet.of();
+
+    /** Findings of the last look, by system. */
+    private ImmutableMap<String, Event.Checked> lacking;
+
+    private volatile ImmutableList<String> problems = ImmutableList.of();
+
+    /**
+     * Look that has not begun.
+     *
+     * @param own address on which this agent listens
+     * @param before result of the look at the start
+     * @param drivers tell which of them do not start
+     * @param whyNotRun tells why a script or driver cannot be started; empty if it can
+     * @param found gets each result, on a thread of this object
+     */
+    public HostMonitor(
+            ServerId self,
+            InetAddress own,
+            ClusterSpec file,
+            Findings before,
+            DriverRegistry drivers,
+            Function<String, Optional<String>> whyNotRun,
+            Consumer<Findings> found) {
+        this.self = self;
+        this.own = own;
+        this.clusterSpec = file;
+        this.drivers = drivers;
+        this.whyNotRun = whyNotRun;
+        this.found = found;
+
+        this.lacking = before.lacking();
+    }
+
+    /** Begins to look. Whoever gets the results must be ready for them. */
+    public void start(BooleanSupplier watchRuns) {
+        isWatched = watchRuns;
+        lookAfter(Duration.ZERO);
+    }
+
+    /** Notes that the next looks may find something new, or that somebody wants to know. */
+    public void changed() {
+        looksDue.set(POLLS_AFTER_CHANGE);
+    }
+
+    /** Looks at once if a carrier came or went. */
+    public void linksChange() {
+        changed();
+        if (linksChanged.compareAndSet(false, true)) {
+            executor.execute(this::lookAtCarriers);
+        }
+    }
+
+    /** Looks once, at the start. */
+    public static Findings scanOnce(ClusterSpec clusterSpec, ServerId self, InetAddress own) {
+        try {
+            return new Findings(
+                    ImmutableSet.of(),
+                    ImmutableSet.of(),
+                    unfit(LocalNetwork.read(clusterSpec, self, own).missing()));
+        } catch (SocketException e) {
+            log.warn(UNREADABLE, e.getMessage());
+            return new Findings(ImmutableSet.of(), ImmutableSet.of(), ImmutableMap.of());
+        }
+    }
+
+    private static ImmutableMap<String, Event.Checked> unfit(Map<String, String> missing) {
+        ImmutableMap.Builder<String, Event.Checked> all = ImmutableMap.builder();
+        missing.forEach(
+                (system, why) -> all.put(system, new Event.Checked(system, Fitness.UNFIT, why)));
+        return all.buildOrThrow();
+    }
+
+    /**
+     * Takes a new cluster spec, and looks soon: this host may have one of its addresses already.
+     */
+    public void use(ClusterSpec inForce) {
+        clusterSpec = inForce;
+        scheduleScan();
+    }
+
+    /** Sentences about the addresses and scripts of this host. */
+    public List<String> problems() {
+        changed();
+        return ImmutableList.<String>builder().addAll(problems).addAll(toolProblems).build();
+    }
+
+    /**
+     * Looks soon, because something has failed or changed here. Not at once: two failures in a row
+     * would take a driver that restarts for one that does not start.
+     */
+    public synchronized void scheduleScan() {
+        changed();
+        if (!soon) {
+            soon = true;
+            lookAfter(RECHECK_DELAY);
+        }
+    }
+
+    private synchronized void lookAfter(Duration pause) {
+        next.cancel(false);
+        next = executor.schedule(this::lookIfDue, pause.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void lookAtCarriers() {
+        linksChanged.set(false);
+        if (!connected.equals(connected(interfaces))) {
+            scan();
+        }
+    }
+
+    private static ImmutableSet<String> connected(ImmutableSet<String> interfaces) {
+        return interfaces.stream()
+                .filter(Interfaces::hasCarrier)
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private void lookIfDue() {
+        synchronized (this) {
+            int due = looksDue.getAndUpdate(it -> it == -SKIPPED_POLLS ? 0 : it - 1);
+            if (due <= 0 && due > -SKIPPED_POLLS && lacking.isEmpty() && isWatched.getAsBoolean()) {
+                lookAfter(PERIOD);
+                return;
+            }
+        }
+        scan();
+    }
+
+    private void scan() {
+        synchronized (this) {
+            soon = false;
+        }
+        Duration pause = PERIOD;
+        try {
+            LocalNetwork network = LocalNetwork.read(clusterSpec, self, own);
+            interfaces = network.interfaces();
+            connected = connected(interfaces);
+            problems = network.problems();
+            lookAtTools();
+            Map<String, String> missing = network.missing();
+            boolean cableLost = !lacking.keySet().containsAll(missing.keySet());
+            missing.putAll(missingDrivers(clusterSpec, self, drivers.reports()));
+            lacking = lacking(missing);
+            if (!lacking.values().stream().allMatch(it -> it.fitness().isDecided())) {
+                pause = cableLost ? CARRIER_POLL_PERIOD : RECHECK_DELAY;
+            }
+            found.accept(new Findings(network.present(), network.absent(), lacking));
+        } catch (SocketException e) {
+            log.warn(UNREADABLE, e.getMessage());
+        }
+        synchronized (this) {
+            lookAfter(soon ? Comparators.min(RECHECK_DELAY, pause) : pause);
+        }
+    }
+
+    /**
+     * A change counts at the second look. So a switch that fails, or comes back, moves no address.
+     */
+    private ImmutableMap<String, Event.Checked> lacking(Map<String, String> missing) {
+        Map<String, Event.Checked> all = new TreeMap<>();
+        lacking.forEach(
+                (system, before) -> {
+                    if (before.fitness() == Fitness.UNFIT) {
+                        all.put(
+                                system,
+                                new Event.Checked(
+                                        system,
+                                        Fitness.RISING,
+                                        "its interface or driver has just come back"));
+                    }
+                });
+        missing.forEach(
+                (system, reason) ->
+                        all.put(
+                                system,
+                                new Event.Checked(
+                                        system,
+                                        lacking.containsKey(system)
+                                                ? Fitness.UNFIT
+                                                : Fitness.FALLING,
+                                        reason)));
+        return ImmutableMap.copyOf(all);
+    }
+
+    private void lookAtTools() {
+        if (resourceAgents.isDone()) {
+            ClusterSpec present = clusterSpec;
+            resourceAgents = toolExecutor.submit(() -> toolProblems = toolProblems(present));
+        }
+    }
+
+    /** A `down` that cannot start leaves an address here that belongs to another server. */
+    private ImmutableList<String> toolProblems(ClusterSpec present) {
+        List<String> problems = new ArrayList<>();
+        for (SystemSpec spec : present.systems().values()) {
+            for (String resourceAgent :
+                    ImmutableSet.of(
+                            spec.resourceAgent().name(Verb.ALIVE),
+                            spec.resourceAgent().name(Verb.DOWN))) {
+                Optional<String> why =
+                        spec.servers().contains(self)
+                                ? whyNotRun.apply(resourceAgent)
+                                : Optional.empty();
+                why.map(
+                                it ->
+                                        "system %s needs %s, which cannot be started: %s"
+                                                .formatted(spec.name(), resourceAgent, it))
+                        .ifPresent(problems::add);
+            }
+        }
+        return ImmutableList.copyOf(problems);
+    }
+
+    static Map<String, String> missingDrivers(
+            ClusterSpec clusterSpec, ServerId self, Map<String, DriverStatus> states) {
+        Map<String, String> missing = new TreeMap<>();
+        for (SystemSpec spec : clusterSpec.systems().values()) {
+            DriverStatus state = states.get(spec.resourceAgent().name(Verb.ALIVE));
+            if (state != null
+                    && spec.resourceAgent() instanceof ResourceAgent.Driver
+                    && spec.servers().contains(self)
+                    && !state.isReady()
+                    && !state.problem().isEmpty()) {
+                missing.put(
+                        spec.name(),
+                        "this host holds nothing of system %s, because driver %s is not ready"
+                                .formatted(spec.name(), spec.resourceAgent().name(Verb.ALIVE)));
+            }
+        }
+        return missing;
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+        toolExecutor.shutdownNow();
+    }
+}

@@ -1,0 +1,56 @@
+package flip.agent.api;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Answers what the management socket asks of the agent. Callers wait for each answer, so the event
+ * loop of the node must not call.
+ */
+public interface AdminService {
+    /** Reports the status of this server. */
+    StatusReport status();
+
+    /**
+     * Previews the plan with these servers down and those up, as JSON: owners by system and datum.
+     *
+     * @throws IllegalArgumentException when an id is no server's, with that id
+     */
+    String plan(List<String> down, List<String> up);
+
+    /** Returns the recording of this node since its start, which can be replayed. */
+    byte[] dump();
+
+    /**
+     * Takes an operator's recovery order, and reports its state right after.
+     *
+     * @param lost voters that are lost for good
+     * @throws IllegalArgumentException when an id cannot be a server's
+     */
+    RecoveryReport recover(List<String> lost);
+
+    /** Reports the state of the latest recovery order. */
+    RecoveryReport recovery();
+
+    /** Returns the first events after the one with that id, oldest first. Ask again for more. */
+    List<EventRecord> events(long afterId);
+
+    /** Reports the document in force. */
+    ConfigReport config();
+
+    /**
+     * Explains where a datum belongs.
+     *
+     * @throws IllegalArgumentException when there is no such system or datum
+     */
+    Explanation explain(String system, String datum);
+
+    /**
+     * Carries out a command, without making the caller wait. It may fail with {@link
+     * CommandException}.
+     */
+    CompletableFuture<CommandResponse> execute(CommandRequest request);
+
+    /** Asks all servers for the ids of their keys, without making the caller wait. */
+    CompletableFuture<KeyReport> keys();
+}

@@ -1,0 +1,36 @@
+package flip.agent.api;
+
+import java.util.List;
+
+/**
+ * Answer to {@code POST /v1/orders} for a command that was not refused.
+ *
+ * @param outcome {@link #DONE}, {@link #PREVIEW} or {@link #UNCHANGED}
+ * @param revision in force now
+ * @param message what happened, as one line
+ * @param undo command that takes it back; empty if there is none
+ * @param differences a line for each value of the configuration that changes
+ * @param moves data that get other owners
+ * @param complete false if the cluster has agreed, and some server has not acted on that yet
+ */
+public record CommandResponse(
+        String outcome,
+        long revision,
+        String message,
+        String undo,
+        List<String> differences,
+        List<Moved> moves,
+        boolean complete) {
+    /** A quorum has the change on its disks. */
+    public static final String DONE = "done";
+
+    /** This was a dry run. */
+    public static final String PREVIEW = "preview";
+
+    /** Everything is as the command wants it already. */
+    public static final String UNCHANGED = "unchanged";
+
+    /** One datum, with its owners before and after. Either list may be empty. */
+    public record Moved(
+            String system, String datum, String group, List<String> from, List<String> to) {}
+}

@@ -1,0 +1,18 @@
+package flip.agent.cli.orders;
+
+import picocli.CommandLine.Option;
+
+/** Options of an order that lasts. */
+final class ConstraintOptions {
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            description = "End it by itself after this time, such as 10m or 2h.")
+    String length = "";
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Why. `flip status` shows it on every server.")
+    String reason = "";
+}

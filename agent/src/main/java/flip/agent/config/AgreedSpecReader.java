@@ -1,0 +1,55 @@
+package flip.agent.config;
+
+import com.google.common.collect.ImmutableList;
+import flip.agent.config.json.JsonParser;
+import flip.agent.config.json.Problem;
+import flip.agent.config.json.Problems;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.Document;
+import java.util.Optional;
+
+/**
+ * Reads the cluster's part of a configuration, as it is for one server: a text that a quorum agreed
+ * on, or that another server proposes. This server may be missing in it.
+ *
+ * @param self server whose overrides apply
+ */
+public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
+    @Override
+    public ClusterSpec read(String text) {
+        return Document.read(
+                text,
+                part -> read(new Problems("the cluster's configuration", part, false), false));
+    }
+
+    /**
+     * Reads a configuration that is about to be proposed, with all checks of the cluster's part of
+     * a file. Keys of one server may be there, or not.
+     *
+     * @param problems has the text, and gets all problems
+     * @throws IllegalArgumentException with each error on a line of its own
+     */
+    public ClusterSpec check(Problems problems) {
+        return read(problems, true);
+    }
+
+    private ClusterSpec read(Problems problems, boolean isNew) {
+        return JsonParser.parse(problems)
+                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
+                .flatMap(
+                        fields -> {
+                            ClusterConfigReader cluster = new ClusterConfigReader(fields);
+                            ImmutableList<ServerEntry> servers = cluster.servers();
+                            Optional<ClusterSpec> clusterSpec = cluster.clusterSpec(servers, self);
+                            if (isNew) {
+                                AddressSystems addresses = new AddressSystems(fields, servers);
+                                addresses.check();
+                                clusterSpec.ifPresent(addresses::checkGuard);
+                            }
+                            return clusterSpec.filter(it -> !problems.hasErrors());
+                        })
+                .orElseThrow(() -> new IllegalArgumentException(Problem.errors(problems.all())));
+    }
+}

@@ -1,0 +1,72 @@
+package flip.agent.config;
+
+import flip.agent.config.json.Json;
+import flip.agent.config.json.JsonParser;
+import flip.agent.config.json.Problem;
+import flip.agent.config.json.Problems;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.HealthCheck.Kind;
+import flip.systems.catalog.SystemSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Finds the checks, jobs and hooks that cannot work on this host. Only commands ask: an agent
+ * starts all the same, and is unfit.
+ */
+public final class HostRequirements {
+    private HostRequirements() {}
+
+    /**
+     * Returns an error for each missing thing. Systems count unless this host is known not to carry
+     * them.
+     *
+     * @param file a file that was accepted with these settings
+     * @param whyNot tells why the program, interface or plugin of that name is of no use here
+     */
+    public static List<Problem> of(
+            Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
+            throws IOException {
+        Problems problems =
+                new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
+        List<ServerId> here =
+                settings.clusterSpec().configuration().roster().servers().stream()
+                        .filter(server -> HostAddress.isOfThisHost(server.host()))
+                        .map(Server::id)
+                        .toList();
+        Optional<Json.ObjectNode> systems =
+                JsonParser.parse(problems)
+                        .flatMap(root -> root.as(Json.ObjectNode.class))
+                        .map(root -> root.object("cluster").object("system"));
+        for (SystemSpec spec : settings.clusterSpec().systems().values()) {
+            if (systems.isPresent()
+                    && (here.isEmpty() || !Collections.disjoint(here, spec.servers()))) {
+                check(systems.get().object(spec.name()), whyNot, problems);
+            }
+        }
+        return problems.all();
+    }
+
+    private static void check(
+            Json.ObjectNode system,
+            BiFunction<Kind, String, Optional<String>> whyNot,
+            Problems problems) {
+        for (Json value : SupervisionReader.programs(system)) {
+            whyNot.apply(Kind.COMMAND, SupervisionReader.program(value).name())
+                    .ifPresent(why -> problems.error(value.position(), why, ""));
+        }
+        for (Kind kind : List.of(Kind.INTERFACE, Kind.PLUGIN)) {
+            for (Json value : SupervisionReader.checks(system, kind)) {
+                value.scalar()
+                        .flatMap(name -> whyNot.apply(kind, name))
+                        .ifPresent(why -> problems.error(value.position(), why, ""));
+            }
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package flip.agent.config;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import flip.agent.config.json.Json;
+import flip.agent.config.json.ProblemText;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.SystemSpec;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Reads what acquires and releases the data of a system: {@code alive} and {@code down}, or a
+ * driver.
+ */
+public final class ResourceAgentReader {
+    private static final String DRIVER = "driver";
+    private static final String KERNEL_LEASE = "kernel_lease";
+    private static final String VARIABLE = ScriptConfigs.PREFIX + KERNEL_LEASE;
+
+    private final JsonFields fields;
+
+    ResourceAgentReader(JsonFields fields) {
+        this.fields = fields;
+    }
+
+    /** Tells whether any datum of a system has {@code kernel_lease} on this server. */
+    public static boolean hasKernelLease(SystemSpec spec) {
+        return kernelLeases(spec).contains(true);
+    }
+
+    /** Values of {@code kernel_lease} among the data of a system. A config may override it. */
+    public static Set<Boolean> kernelLeases(SystemSpec spec) {
+        return spec.groups().stream()
+                .flatMap(group -> group.data().stream())
+                .map(datum -> "true".equals(datum.environment().get(VARIABLE)))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /**
+     * Tells whether the system sets {@code kernel_lease}, and no config turns it off for any datum
+     * or server. The answer is the same on all servers.
+     *
+     * @param outside configs that the system gets from the cluster and from its servers
+     */
+    boolean isAlwaysLeased(Stream<? extends Json> outside) {
+        return fields.flag(KERNEL_LEASE).orElse(false)
+                && !turnsLeaseOff(fields.object())
+                && outside.noneMatch(ResourceAgentReader::turnsLeaseOff);
+    }
+
+    private static boolean turnsLeaseOff(Json value) {
+        if (value instanceof Json.ObjectNode object) {
+            return object.find(KERNEL_LEASE)
+                            .filter(lease -> !lease.scalar().equals(Optional.of("true")))
+                            .isPresent()
+                    || object.members().stream().anyMatch(it -> turnsLeaseOff(it.value()));
+        }
+        return value instanceof Json.ArrayNode list
+                && list.items().stream().anyMatch(ResourceAgentReader::turnsLeaseOff);
+    }
+
+    boolean isDriver() {
+        return fields.has(DRIVER);
+    }
+
+    ResourceAgent read() {
+        if (fields.has("run")) {
+            Stream.of("alive", "down", DRIVER)
+                    .filter(fields::has)
+                    .forEach(
+                            key ->
+                                    fields.refuse(
+                                            key,
+                                            "\"" + key + "\" and \"run\" cannot be used together",
+                                            "Remove one of them."));
+            return new ResourceAgent.Driver(ResourceAgent.JOBS);
+        }
+        if (!isDriver()) {
+            return new ResourceAgent.Scripts(
+                    script("alive", "acquires"), script("down", "releases"));
+        }
+        for (String key : ImmutableList.of("alive", "down")) {
+            if (fields.has(key)) {
+                fields.refuse(
+                        key,
+                        "\"" + key + "\" and \"driver\" cannot be used together",
+                        "Remove one of them: a driver needs no scripts.");
+            }
+        }
+        String plugin = fields.object().find(DRIVER).flatMap(Json::scalar).orElse("");
+        if (plugin.matches(ResourceAgent.PLUGIN + "[\\w-]+")) {
+            return new ResourceAgent.Scripts(plugin, plugin);
+        }
+        return new ResourceAgent.Driver(
+                name(DRIVER, "Write the name of a driver, such as \"ip_driver\"."));
+    }
+
+    /** Entries that a driver gets in the config of each datum, beside those in the file. */
+    Json.ObjectNode config() {
+        boolean leased = fields.flag(KERNEL_LEASE).orElse(false);
+        if (leased && !isDriver()) {
+            fields.refuse(
+                    KERNEL_LEASE,
+                    "\"kernel_lease\" needs a \"driver\"",
+                    "Remove it, or write \"driver\": \"ip_driver\" in place of \"alive\" and"
+                            + " \"down\".");
+        }
+        return new Json.ObjectNode(
+                fields.object().position(),
+                fields.object().members().stream()
+                        .filter(member -> leased && member.key().equals(KERNEL_LEASE))
+                        .collect(ImmutableList.toImmutableList()));
+    }
+
+    private String script(String key, String verb) {
+
+        fields.require(
+                key,
+                "Write the name of the script that "
+                        + verb
+                        + " a datum, or a \"driver\" in place of \"alive\" and \"down\".");
+        return name(key, "Write the name of a script.");
+    }
+
+    private String name(String key, String remedy) {
+        String name = fields.text(key, remedy).orElse("");
+        if (!isScript(name)) {
+            fields.refuse(
+                    key,
+                    key
+                            + " must be the name of a script or an absolute path, not "
+                            + ProblemText.quoted(name),
+                    "A name is looked up in scripts_dir, with and without .sh.");
+        }
+        return name;
+    }
+
+    static boolean isScript(String name) {
+        return name.indexOf('/') <= 0
+                && !name.equals(".")
+                && !name.equals("..")
+                && name.chars().noneMatch(Character::isISOControl);
+    }
+}

@@ -1,0 +1,296 @@
+package flip.agent.control;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.CommandException;
+import flip.agent.config.ConfigDifferences;
+import flip.agent.config.SharedSecrets;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Document;
+import flip.systems.placement.DocumentDraft;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes that no command asks for: proposes a newer file, ends orders whose time is over, and
+ * follows the keys of the document. It has a thread only while there is something to do.
+ */
+public final class ConfigReconciler implements AutoCloseable {
+    /** Pause while something cannot be done yet. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+    /** Longest pause while the file is behind, or an order will end. The clock may be set. */
+    private static final Duration PERIOD = Duration.ofSeconds(5);
+
+    private static final Logger log = LoggerFactory.getLogger("flip.orders");
+
+    /**
+     * A file that waits to be proposed.
+     *
+     * @param mayWait whether it waits for a quorum, as at the start. A reload does not
+     */
+    private record Read(ClusterSpec file, boolean mayWait) {}
+
+    private final LocalConfigFile ownFile;
+    private final HostValidator host;
+    private final ClusterAccess cluster;
+    private final ProposalSubmitter proposals;
+    private final ClusterKeys keys;
+    private final ScheduledThreadPoolExecutor executor = Threads.scheduler("flip-upkeep");
+
+    private final ConstraintTimers constraintTimers = new ConstraintTimers();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final AtomicReference<Read> waiting = new AtomicReference<>();
+    private volatile ClusterSpec latest;
+    private Future<?> next = CompletableFuture.completedFuture(null);
+
+    /** Reason why the file was refused that was read last; empty if it was taken. */
+    private volatile String refusal = "";
+
+    ConfigReconciler(
+            LocalConfigFile ownFile,
+            HostValidator host,
+            ClusterAccess cluster,
+            ProposalSubmitter proposals,
+            ClusterKeys keys) {
+        this.ownFile = ownFile;
+        this.host = host;
+        this.cluster = cluster;
+        this.proposals = proposals;
+        this.keys = keys;
+        latest = host.settings().clusterSpec();
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setKeepAliveTime(1, TimeUnit.MINUTES);
+        executor.allowCoreThreadTimeOut(true);
+    }
+
+    /** Looks soon, because another document may be in force. This never waits. */
+    public void scheduleReconcile() {
+        if (isWoken.compareAndSet(false, true)) {
+            executor.execute(this::reconcile);
+        }
+    }
+
+    /** Takes the file that an operator had read again. This never waits. */
+    public void reload(ClusterSpec file) {
+        latest = file;
+        waiting.set(new Read(file, false));
+        scheduleReconcile();
+    }
+
+    /**
+     * Takes the keys of that file. Returns whether they count, as they do until {@code flip key} is
+     * used.
+     */
+    public boolean reloadKeys(SharedSecrets inFile) {
+        return keys.fileHas(inFile);
+    }
+
+    /** Takes the latest file again, for a node that may be in another cluster. This never waits. */
+    public void nodeStarted() {
+        waiting.set(new Read(latest, true));
+        scheduleReconcile();
+    }
+
+    /** Problems for the status. */
+    public List<String> problems() {
+        return Stream.concat(Stream.of(refusal), keys.problem().stream())
+                .filter(it -> !it.isEmpty())
+                .toList();
+    }
+
+    /** Warnings for the status. */
+    public List<String> warnings() {
+        return keys.warning().stream().toList();
+    }
+
+    private void reconcile() {
+        isWoken.set(false);
+        next.cancel(false);
+        Optional<Duration> pause = Optional.of(RETRY_DELAY);
+        try {
+            Optional<Agreed> agreed = cluster.agreed();
+            if (agreed.isEmpty()) {
+                postpone();
+            }
+            pause = agreed.flatMap(this::reconcile);
+        } catch (IllegalStateException e) {
+            log.debug("the node is asked again: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            log.error("files, orders and keys are not looked after, for now", e);
+            pause = Optional.of(PERIOD);
+        }
+        pause.ifPresent(
+                it ->
+                        next =
+                                executor.schedule(
+                                        () -> reconcile(), it.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** Answers a reload while this server is in no cluster. The file then waits, as at a start. */
+    private void postpone() {
+        Read read = waiting.get();
+        if (read == null
+                || read.mayWait()
+                || !waiting.compareAndSet(read, new Read(read.file(), true))) {
+            return;
+        }
+        if (read.file().configuration().equals(host.settings().clusterSpec().configuration())) {
+            log.info("{} has no change of the cluster's configuration", ownFile.path());
+        } else {
+            log.warn(
+                    "{} waits until this server is in a cluster. To form one with it, restart the agent",
+                    ownFile.path());
+        }
+    }
+
+    /** Does what is due. Returns the pause until the next look; empty if nothing is left. */
+    private Optional<Duration> reconcile(Agreed agreed) {
+        Read read = waiting.get();
+        if (read != null && take(read, agreed)) {
+            waiting.compareAndSet(read, null);
+        }
+        boolean agrees = ownFile.agreesWith(agreed);
+        if (agrees) {
+            refusal = "";
+        }
+        boolean hasKeys = keys.follow(agreed);
+        Optional<Duration> untilOrdersEnd = endOrders(agreed);
+        if (!hasKeys || waiting.get() != null) {
+            return Optional.of(RETRY_DELAY);
+        }
+        return untilOrdersEnd.or(() -> Optional.of(PERIOD).filter(it -> !agrees));
+    }
+
+    /** Proposes a file, or refuses it. Returns false if that has to be tried again. */
+    private boolean take(Read read, Agreed agreed) {
+        ClusterSpec file = read.file();
+        long version = file.configuration().version();
+        refusal = "";
+        if (!read.mayWait()) {
+            ownFile.read(file); // Its time of change may be the same as before.
+        }
+        if (version <= agreed.fileVersion()) {
+            takeOld(read, agreed);
+            return true;
+        }
+        Optional<String> why =
+                ownFile.whyStale(file, agreed)
+                        .or(() -> host.whyNotOffered(agreed.clusterSpec(), file));
+        if (why.isPresent()) {
+            refuse(why.get());
+            return true;
+        }
+        cluster.fileRead(file);
+        if (read.mayWait() && cluster.whyNot(agreed.clusterSpec()).isPresent()) {
+            return false;
+        }
+        try {
+            String summary =
+                    "version "
+                            + version
+                            + " of the file changes "
+                            + ConfigDifferences.between(agreed.text(), file.configuration().text());
+            proposals.propose(
+                    agreed,
+                    new DocumentDraft(agreed.clusterSpec(), agreed.view())
+                            .configure(file)
+                            .build(
+                                    "the agent of " + host.self(),
+                                    TextSanitizer.printable(summary)));
+            ownFile.remember(Document.filePart(file.configuration().text()));
+        } catch (CommandException e) {
+            if (e.code().equals(CommandException.OVERTAKEN)
+                    || (read.mayWait() && e.code().equals(CommandException.UNKNOWN))) {
+                return false; // Mostly by the same file, from another server.
+            }
+            refuse("is not in force: " + e.getMessage() + ". Reload it again later");
+        } catch (IllegalArgumentException e) {
+            refuse("is refused: " + e.getMessage());
+        }
+        return true;
+    }
+
+    private void takeOld(Read read, Agreed agreed) {
+        if (read.mayWait()) {
+            return; // A server may start with an old file.
+        }
+        if (LocalConfigFile.isSame(read.file(), agreed)) {
+            cluster.fileRead(read.file());
+            log.info("{} has no change of the cluster's configuration", ownFile.path());
+        } else {
+            refuse(
+                    "differs from the configuration in force, whose version is "
+                            + agreed.fileVersion()
+                            + ": nothing changes until its `version` is higher than that");
+        }
+    }
+
+    private void refuse(String why) {
+        refusal = ownFile.path() + " " + why;
+        log.error("{}", refusal);
+    }
+
+    /** Ends the orders whose time is over. Returns the pause until the next look for that. */
+    private Optional<Duration> endOrders(Agreed agreed) {
+        // The servers take turns, a second apart. The first one usually does it.
+        long turn =
+                agreed.view().serverStates().keySet().stream()
+                        .filter(it -> agreed.view().isUp(it) && it.compareTo(host.self()) < 0)
+                        .count();
+        Map<Constraint, Duration> left =
+                Maps.transformValues(
+                        constraintTimers.left(
+                                agreed.clusterSpec().revision().constraints(),
+                                System.currentTimeMillis(),
+                                System.nanoTime()),
+                        it -> it.plusSeconds(turn));
+        List<Constraint> over = List.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
+        if (over.isEmpty()) {
+            return left.values().stream()
+                    .min(Duration::compareTo)
+                    .map(it -> Comparators.min(PERIOD, it.plusMillis(1)));
+        }
+        String summary =
+                "the time is over for: "
+                        + ConfigDifferences.sentence(
+                                over.stream().map(Constraint::sentence).toList());
+        try {
+            proposals.requireAgreeable(agreed.clusterSpec());
+            proposals.propose(
+                    agreed,
+                    new DocumentDraft(agreed.clusterSpec(), agreed.view())
+                            .removeIf(over::contains)
+                            .build("the agent of " + host.self(), summary));
+        } catch (CommandException e) {
+            log.debug("an order is ended later: {}", e.getMessage());
+        }
+        return Optional.of(Duration.ofSeconds(1));
+    }
+
+    /** Ends the work. A write to data_dir that is under way gets a moment to finish. */
+    @Override
+    public void close() {
+        executor.shutdownNow();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, RETRY_DELAY)) {
+            log.debug("a proposal is left without an answer");
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package flip.agent.control;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import flip.agent.api.AdminService;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
+import flip.agent.api.ConfigReport;
+import flip.agent.api.EventRecord;
+import flip.agent.api.Explanation;
+import flip.agent.api.KeyReport;
+import flip.agent.api.PlanPreview;
+import flip.agent.api.RecoveryReport;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.driver.DriverStatus;
+import flip.agent.dump.StepRecorder;
+import flip.agent.os.FlipVersion;
+import flip.agent.runtime.NodeGateway;
+import flip.agent.runtime.RunningNode;
+import flip.agent.telemetry.EventJournal;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.Event;
+import flip.systems.NodeStatus;
+import flip.systems.catalog.ClusterSpec;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Answers what the management socket asks. The node is asked on its own event loop. */
+public final class DefaultAdminService implements AdminService {
+    private final long startedAt = System.nanoTime();
+    private final NodeGateway link;
+    private final CommandExecutor commandExecutor;
+    private final StepRecorder stepRecorder;
+    private final List<String> warnings;
+    private final Supplier<List<String>> reload;
+    private volatile Optional<EventJournal> events = Optional.empty();
+    private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
+
+    /**
+     * Begins without a node.
+     *
+     * @param warnings about the configuration file at the start
+     * @param reload tells the problems of the file that was read last
+     */
+    public DefaultAdminService(
+            NodeGateway link,
+            CommandExecutor commandExecutor,
+            StepRecorder stepRecorder,
+            List<String> warnings,
+            Supplier<List<String>> reload) {
+        this.link = link;
+        this.commandExecutor = commandExecutor;
+        this.stepRecorder = stepRecorder;
+        this.warnings = List.copyOf(warnings);
+        this.reload = reload;
+    }
+
+    /** Takes another node, with its drivers, to answer for. */
+    public void attach(RunningNode present, Supplier<Map<String, DriverStatus>> states) {
+        drivers = states;
+        link.attach(present);
+        commandExecutor.configReconciler().scheduleReconcile();
+    }
+
+    @Override
+    public StatusReport status() {
+        return link.query(this::report).get();
+    }
+
+    /**
+     * Collects what a report is made of, which takes a moment. To make the report of thousands of
+     * data takes too long for the event loop, which has to renew the lease.
+     */
+    private Supplier<StatusReport> report(RunningNode present) {
+        NodeStatus status = present.node().status();
+        ClusterSpec clusterSpec = present.node().clusterSpec();
+        Map<String, DriverReport> known =
+                Maps.transformValues(drivers.get(), DefaultAdminService::toReport);
+        Map<String, Long> counts = counts(present);
+        Optional<String> diskTrouble = present.node().disk().problem();
+        List<String> troubles =
+                Stream.concat(present.hostProblems().stream(), reload.get().stream()).toList();
+        List<String> all =
+                Stream.of(
+                                warnings,
+                                present.warnings(),
+                                commandExecutor.configReconciler().warnings())
+                        .flatMap(List::stream)
+                        .toList();
+        return () ->
+                StatusReportBuilder.report(
+                        status,
+                        new StatusReportBuilder.AgentPart(
+                                new StatusReport.AgentProcess(
+                                        FlipVersion.ofJar(),
+                                        ProcessHandle.current().pid(),
+                                        (System.nanoTime() - startedAt) / 1_000_000),
+                                counts,
+                                known,
+                                SafetyLayers.of(
+                                        clusterSpec,
+                                        status.self(),
+                                        known,
+                                        status.outdatedSystems()),
+                                diskTrouble,
+                                troubles,
+                                all,
+                                clusterSpec.configuration().file().version(),
+                                clusterSpec.revision().constraints()));
+    }
+
+    @Override
+    public String plan(List<String> down, List<String> up) {
+        return link.<Supplier<String>>query(
+                        present -> {
+                            View view = present.node().view();
+                            ClusterSpec clusterSpec = present.node().clusterSpec();
+                            return () -> PlanPreview.answer(clusterSpec, view, down, up).toJson();
+                        })
+                .get();
+    }
+
+    public void attach(EventJournal file) {
+        events = Optional.of(file);
+    }
+
+    @Override
+    public List<EventRecord> events(long afterId) {
+        try {
+            return events.orElseThrow().after(afterId);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public ConfigReport config() {
+        return commandExecutor.config();
+    }
+
+    @Override
+    public Explanation explain(String system, String datum) {
+        return commandExecutor.explain(system, datum);
+    }
+
+    @Override
+    public CompletableFuture<CommandResponse> execute(CommandRequest request) {
+        return commandExecutor.execute(request);
+    }
+
+    @Override
+    public CompletableFuture<KeyReport> keys() {
+        return commandExecutor.keys();
+    }
+
+    @Override
+    public byte[] dump() {
+        return link.query(present -> dumped()); // Between two steps.
+    }
+
+    private byte[] dumped() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            stepRecorder.write(bytes, FlipVersion.ofJar(), "an operator asked for it");
+        } catch (IOException e) {
+            throw new UncheckedIOException("in memory", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    @Override
+    public RecoveryReport recover(List<String> lost) {
+        ImmutableSortedSet<ServerId> ids =
+                lost.stream()
+                        .map(ServerId::new)
+                        .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
+        return link.query(
+                present -> {
+                    Optional<String> refusal = present.node().node().whyNotRecover(ids);
+                    if (refusal.isPresent()) {
+                        return RecoveryReport.refused(refusal.get());
+                    }
+                    // In a task of its own: an error in a step must stop the agent.
+                    present.node().execute(() -> present.node().dispatch(new Event.Recover(ids)));
+                    return RecoveryReport.of("the order was taken", present.node().status());
+                });
+    }
+
+    @Override
+    public RecoveryReport recovery() {
+        return link.query(
+                present ->
+                        RecoveryReport.of(
+                                present.node().node().recovery(), present.node().status()));
+    }
+
+    private static Map<String, Long> counts(RunningNode present) {
+        Map<String, Long> all = new TreeMap<>();
+        present.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
+        return all;
+    }
+
+    private static DriverReport toReport(DriverStatus status) {
+        return new DriverReport(
+                Ascii.toLowerCase(status.phase().name()),
+                status.age().toMillis(),
+                status.pid(),
+                status.capabilities(),
+                status.hasLastWill(),
+                status.problem());
+    }
+}

@@ -1,0 +1,99 @@
+package flip.agent.control;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.agent.config.ConfigEdit;
+import flip.agent.config.Settings;
+import flip.agent.config.WatchedAddresses;
+import flip.agent.disk.DataDirException;
+import flip.agent.disk.SideFile;
+import flip.agent.os.Interfaces;
+import flip.agent.os.ShellQuoting;
+import flip.agent.os.TextSanitizer;
+import flip.agent.script.ProgramAllowlist;
+import flip.agent.script.ScriptResolver.Found;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.SystemSpec;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Checks a new configuration against this host. A mistyped name would make all servers give up
+ * their data.
+ *
+ * @param settings as at the start of the agent
+ * @param programs looks for the program of a check, job or hook
+ */
+public record HostValidator(Settings settings, Function<Program, Found> programs) {
+    /** Most former configurations that are kept. */
+    private static final int MAX_UNDOS = 10;
+
+    ServerId self() {
+        return settings.self();
+    }
+
+    /** Reason why this host refuses a configuration, to follow its name; empty if none. */
+    Optional<String> whyNotOffered(ClusterSpec before, ClusterSpec next) {
+        Set<String> interfaces =
+                Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
+        if (!interfaces.isEmpty()) {
+            return Optional.of(
+                    "names the interface %s, which this host does not have, and is refused: nothing changes. For this server alone, write another one in `servers.%s.config`"
+                            .formatted(String.join(", ", interfaces), self()));
+        }
+        Set<String> paths = ProgramAllowlist.pathsIn(next);
+        paths.removeAll(ProgramAllowlist.pathsIn(settings.clusterSpec()));
+        paths.removeAll(ProgramAllowlist.pathsIn(before));
+        paths.removeIf(settings.scriptsDirs()::offers);
+        if (!paths.isEmpty()) {
+            return Optional.of(
+                    "names "
+                            + String.join(", ", paths)
+                            + ", and is refused: first list it in \"programs\" on every server, and restart the agents");
+        }
+        Set<String> missing = Sets.difference(missingPrograms(next), missingPrograms(before));
+        return Optional.of("is refused, and nothing changes: " + String.join("; ", missing))
+                .filter(it -> !missing.isEmpty());
+    }
+
+    private ImmutableSet<String> unknownInterfaces(ClusterSpec of) {
+        return WatchedAddresses.all(of, self()).stream()
+                .filter(WatchedAddresses.Watched::ours)
+                .map(WatchedAddresses.Watched::place)
+                .distinct()
+                .filter(place -> Interfaces.main(place).isEmpty())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private ImmutableSet<String> missingPrograms(ClusterSpec of) {
+        return of.systems().values().stream()
+                .filter(spec -> spec.servers().contains(self()))
+                .map(SystemSpec::supervision)
+                .flatMap(it -> it.programs().stream())
+                .flatMap(
+                        it ->
+                                programs.apply(it) instanceof Found.Missing nothing
+                                        ? Stream.of(nothing.reason())
+                                        : Stream.empty())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private SideFile before(long revision) {
+        return new SideFile(settings.dataDir().resolve("revision-" + revision + ".json"));
+    }
+
+    /** The command that brings back the configuration from before the last change made here. */
+    String undoByFile(long revision) {
+        return ShellQuoting.flip("apply", before(revision).path().toAbsolutePath().toString());
+    }
+
+    /** Keeps a configuration for that command. */
+    void keepForUndo(long revision, String text) throws DataDirException {
+        before(revision).write(TextSanitizer.printableJson(new ConfigEdit(text).text()));
+        before(revision).keepNewest("revision-*.json", MAX_UNDOS);
+    }
+}

@@ -1,0 +1,27 @@
+package flip.agent.health;
+
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+
+/** Time for which a server that flaps is avoided. It doubles with each failure. */
+final class FlapDamping {
+    private static final Duration INITIAL_PENALTY = Duration.ofSeconds(5);
+    private static final Duration MAX_PENALTY = Duration.ofMinutes(10);
+
+    /** Time without a failure after which all are forgotten. */
+    private static final Duration RESET_AFTER = Duration.ofMinutes(30);
+
+    private Duration next = Duration.ZERO;
+    private long lastNanos;
+
+    /** Notes the end of a failure, and returns the pause. There is none after the first. */
+    Duration recovered(long nowNanos) {
+        Duration pause = nowNanos - lastNanos > RESET_AFTER.toNanos() ? Duration.ZERO : next;
+        next =
+                pause.isZero()
+                        ? INITIAL_PENALTY
+                        : Comparators.min(pause.multipliedBy(2), MAX_PENALTY);
+        lastNanos = nowNanos;
+        return pause;
+    }
+}

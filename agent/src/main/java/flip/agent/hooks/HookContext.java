@@ -1,0 +1,123 @@
+package flip.agent.hooks;
+
+import com.google.common.collect.ImmutableSortedMap;
+import flip.agent.os.Threads;
+import flip.agent.plugins.Plugins;
+import flip.membership.Notice;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
+import flip.systems.catalog.Datum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What checks and hooks need of the agent. Any thread may use it.
+ *
+ * @param loop the event loop of the node
+ * @param events passes an event to the node, later
+ * @param plans tells the plan in force
+ */
+public record HookContext(
+        ServerId self,
+        Executor loop,
+        Consumer<Event> events,
+        Supplier<Plan> plans,
+        ProgramRunner programs,
+        Plugins plugins) {
+    private static final Logger log = LoggerFactory.getLogger("flip.scripts");
+
+    public void execute(Runnable task) {
+        loop.execute(task);
+    }
+
+    public void submit(Event event) {
+        events.accept(event);
+    }
+
+    public Plan plan() {
+        return plans.get();
+    }
+
+    /** Datum that stands for a whole system. */
+    public Datum firstDatum(String system) {
+        SystemSpec spec = plan().systems().get(system);
+        return spec == null || spec.groups().isEmpty()
+                ? new Datum("", "{}", ImmutableSortedMap.of())
+                : spec.groups().get(0).data().get(0);
+    }
+
+    /** Runs a program with the variables of a script. Checks run too often for the log. */
+    public CompletableFuture<RunOutcome> run(
+            Program program,
+            String event,
+            String system,
+            Datum datum,
+            List<ServerId> previous,
+            Duration limit) {
+        Plan plan = plan();
+        Map<String, String> variables =
+                ScriptEnvironment.of(
+                        event,
+                        self,
+                        system,
+                        datum,
+                        plan.epoch(),
+                        plan.owners(new DatumName(system, datum.id())),
+                        previous);
+        if (ProgramRunner.isCheck(event)) {
+            return programs.run(program, datum, variables, limit, line -> {});
+        }
+        CompletableFuture<RunOutcome> run =
+                programs.run(
+                        program,
+                        datum,
+                        variables,
+                        limit,
+                        line -> log.info("{} {}: {} says: {}", system, datum.id(), event, line));
+        Future<?> unused = run.thenAccept(outcome -> log(event, system, datum, outcome));
+        return run;
+    }
+
+    private static void log(String event, String system, Datum datum, RunOutcome outcome) {
+        boolean failed = !outcome.reason().isEmpty();
+        String sentence =
+                new Notice.ScriptRan(
+                                system,
+                                datum.id(),
+                                event,
+                                outcome.took(),
+                                failed,
+                                outcome.reason(),
+                                "")
+                        .sentence();
+        if (failed) {
+            log.warn("{}", sentence);
+        } else {
+            log.info("{}", sentence);
+        }
+    }
+
+    /** Has the event loop take the outcome of a run. */
+    void then(CompletableFuture<RunOutcome> run, Consumer<RunOutcome> next) {
+        Future<?> unused = run.thenAccept(outcome -> execute(() -> next.accept(outcome)));
+    }
+
+    /** Runs a task on the event loop after a pause. */
+    void schedule(Duration pause, Runnable task) {
+        Future<?> unused = Threads.schedule(pause, () -> execute(task));
+    }
+}

@@ -1,0 +1,35 @@
+package flip.agent.net;
+
+import com.google.common.base.Suppliers;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Address on which this agent listens. The host may lose it. Thread-safe. */
+final class LocalAddress {
+    /**
+     * Time for which the host's answer is kept. A question lists all addresses, which takes 10 ms
+     * with 3,000 of them. Each failed send asks, and a recorded ping from port 0 causes one.
+     */
+    private static final Duration CACHE_TTL = Duration.ofSeconds(1);
+
+    private final InetAddress address;
+    private final Supplier<Boolean> isHere;
+
+    LocalAddress(InetAddress address, Predicate<InetAddress> isOfThisHost) {
+        this.address = address;
+        isHere = Suppliers.memoizeWithExpiration(() -> isOfThisHost.test(address), CACHE_TTL);
+    }
+
+    /** Reason why no server can reach this one any more; empty while the host has the address. */
+    Optional<String> trouble() {
+        return isHere.get()
+                ? Optional.empty()
+                : Optional.of(
+                        address.getHostAddress()
+                                + ", on which this agent listens, is gone from this host: restore"
+                                + " it, or correct `ip` in the file and restart the agent");
+    }
+}

@@ -1,0 +1,72 @@
+package flip.agent.net;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Locale;
+
+/**
+ * Exception: the port cannot be opened. The message is one line that says what is wrong, why, and
+ * what to do.
+ */
+public final class PortBindException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private static final int LAST_PRIVILEGED_PORT = 1023;
+
+    private PortBindException(String line, Throwable cause) {
+        super(line, cause);
+    }
+
+    static PortBindException of(String protocol, InetSocketAddress at, Throwable cause) {
+        return new PortBindException(
+                "cannot listen on " + protocol + " " + text(at) + ": " + why(protocol, at, cause),
+                cause);
+    }
+
+    /**
+     * Finds the reason. The system is asked first, because the text of the error depends on the
+     * locale.
+     */
+    private static String why(String protocol, InetSocketAddress at, Throwable cause) {
+        if (at.isUnresolved()) {
+            return "this name has no address; set `ip` of this server to an address";
+        }
+        if (!isOfThisHost(at.getAddress())) {
+            return at.getAddress().getHostAddress()
+                    + " is not an address of this host; set `ip` to one that `ip address` shows"
+                    + " here, or check that the id is this server's";
+        }
+        String reported = String.valueOf(cause.getMessage());
+        if (reported.toLowerCase(Locale.ROOT).contains("in use")) {
+            return "the port is in use; stop what uses it (`ss -nap sport = :"
+                    + at.getPort()
+                    + "` shows "
+                    + (protocol.equals("udp") ? "it" : "it, among other connections")
+                    + ") or set another `port`";
+        }
+        if (at.getPort() <= LAST_PRIVILEGED_PORT) {
+            return reported + "; a port below 1024 needs root or CAP_NET_BIND_SERVICE";
+        }
+        return reported;
+    }
+
+    static boolean isOfThisHost(InetAddress address) {
+        try {
+            return address.isAnyLocalAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return true; // The system does not tell, so another error must do.
+        }
+    }
+
+    private static String text(InetSocketAddress at) {
+        if (at.isUnresolved()) {
+            return at.getHostString() + ":" + at.getPort();
+        }
+        String host = at.getAddress().getHostAddress();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + at.getPort();
+    }
+}

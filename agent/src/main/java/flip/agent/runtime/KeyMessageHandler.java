@@ -1,0 +1,55 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.ServerId;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Messages about keys. They pass the node by, because a dump has all that the node sees. Their
+ * header names only the sender. Only on the event loop.
+ *
+ * @param roster servers in force. A server that was removed gets no key
+ * @param network sends a message to the configured address of a server
+ */
+record KeyMessageHandler(
+        ServerId self,
+        KeyService keys,
+        Supplier<Roster> roster,
+        BiConsumer<ServerId, Message> network) {
+    /** Takes a message if it is about keys. Returns whether it was. */
+    boolean take(Message message) {
+        if (!(message.body() instanceof Message.KeysWanted
+                || message.body() instanceof Message.KeysOffered)) {
+            return false;
+        }
+        ServerId from = message.header().sender();
+        if (roster.get().find(from).isPresent()) {
+            keys.received(from, message.body()).ifPresent(answer -> send(from, answer));
+        }
+        return true;
+    }
+
+    void send(ServerId to, Message.Body body) {
+        Header header =
+                new Header(
+                        self,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        new ConfigVersion(0, 0),
+                        Header.Wants.OUT,
+                        false,
+                        ImmutableSet.of());
+        network.accept(to, new Message(header, body));
+    }
+}

@@ -1,0 +1,131 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableSet;
+import flip.agent.net.KeyRing;
+import flip.membership.Notice;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.Node;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.catalog.DatumName;
+import flip.systems.placement.Move;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The way from other threads to the node that runs now. It is asked on its own event loop. */
+public final class NodeGateway implements ClusterAccess {
+    /** Longest wait for the event loop. A command waits for 5 s, and gets the reason. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(4);
+
+    private volatile Optional<RunningNode> running = Optional.empty();
+
+    /** Takes another node. */
+    public void attach(RunningNode present) {
+        running = Optional.of(present);
+    }
+
+    /** Asks the node, and waits for the answer. */
+    public <T> T query(Function<RunningNode, T> question) {
+        RunningNode present =
+                running.orElseThrow(
+                        () -> new IllegalStateException("the agent is starting; try again"));
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> question.apply(present), present.node()::execute)
+                    .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (RejectedExecutionException e) {
+            throw new IllegalStateException("the agent is ending", e);
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw new IllegalStateException("the node does not answer: see the log", e);
+            }
+            throw e;
+        }
+    }
+
+    /** Has the event loop do something. An exception there is a broken invariant. */
+    private void submit(Consumer<RunningNode> task) {
+        running.ifPresent(present -> present.node().execute(() -> task.accept(present)));
+    }
+
+    @Override
+    public Optional<Agreed> agreed() {
+        return query(
+                present -> {
+                    NodeLoop loop = present.node();
+                    return Optional.of(new Agreed(loop.view(), loop.clusterSpec(), loop.isLeased()))
+                            .filter(
+                                    it ->
+                                            it.view().isFormed()
+                                                    && ClusterSpecCache.isOf(
+                                                            it.view(), it.clusterSpec()));
+                });
+    }
+
+    @Override
+    public Optional<String> whyNot(ClusterSpec next) {
+        return query(
+                present ->
+                        present.node()
+                                .node()
+                                .whyNotPropose(present.node().now(), next.configuration()));
+    }
+
+    @Override
+    public CompletableFuture<Notice.ProposalEnded> propose(long base, ClusterSpec next) {
+        CompletableFuture<Notice.ProposalEnded> ended = new CompletableFuture<>();
+        submit(
+                present -> {
+                    present.node().notices().expect(next.configuration().configVersion(), ended);
+                    present.node().dispatch(new Event.Propose(base, next.configuration().text()));
+                });
+        return ended;
+    }
+
+    @Override
+    public void fileRead(ClusterSpec file) {
+        submit(
+                present ->
+                        present.node().dispatch(new Event.ConfigRead(file.configuration().text())));
+    }
+
+    @Override
+    public boolean hasArrived(List<Move> moves) {
+        List<Move> placed = moves.stream().filter(it -> !it.to().isEmpty()).toList();
+        ImmutableSet<DatumName> names =
+                placed.stream().map(Move::datum).collect(ImmutableSet.toImmutableSet());
+        return query(
+                present -> {
+                    Node node = present.node().node();
+                    return placed.stream()
+                                    .allMatch(it -> node.plan().owners(it.datum()).equals(it.to()))
+                            && node.held(names).size() == names.size();
+                });
+    }
+
+    @Override
+    public List<ServerId> behind(long epoch) {
+        return query(present -> present.node().node().status(present.node().now()).behind(epoch));
+    }
+
+    @Override
+    public void send(ServerId to, Message.Body body) {
+        submit(present -> present.node().keyMessages().send(to, body));
+    }
+
+    @Override
+    public void useKeys(KeyRing keys) {
+        submit(present -> present.endpoint().use(keys));
+    }
+}

@@ -1,0 +1,113 @@
+package flip.agent.runtime;
+
+import flip.agent.address.DuplicateAddressDetector;
+import flip.agent.os.Threads;
+import flip.agent.script.ScriptResolver.Found;
+import flip.systems.Event;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.Verb;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Passes each run to its script or driver. Some first wait for an answer: whether an address is
+ * free, or where the program of a job is. Only on the event loop.
+ */
+final class RunDispatcher {
+    /** Runs that wait for an answer. */
+    private final Set<Long> waiting = new HashSet<>();
+
+    private final NodeLoop loop;
+    private final NodeServices services;
+    private final DriverAdapter drivers;
+    private final DuplicateAddressDetector duplicateDetector;
+    private final Inbox inbox;
+
+    RunDispatcher(
+            NodeLoop loop,
+            NodeServices services,
+            DriverAdapter drivers,
+            DuplicateAddressDetector duplicateDetector,
+            Inbox inbox) {
+        this.loop = loop;
+        this.services = services;
+        this.drivers = drivers;
+        this.duplicateDetector = duplicateDetector;
+        this.inbox = inbox;
+    }
+
+    void run(Run run) {
+        boolean job = run.script().equals(ResourceAgent.JOBS);
+        if (job && run.verb() == Verb.ALIVE) {
+            waiting.add(run.id());
+            lookForProgram(run);
+        } else if (duplicateDetector.probe(
+                run, hardware -> answered(run, hardware.map(DuplicateAddressDetector::refusal)))) {
+            waiting.add(run.id());
+        } else {
+            start(job ? JobRequests.down(run) : run);
+        }
+    }
+
+    private void lookForProgram(Run run) {
+        Plan plan = loop.node().plan();
+        Supervision job = Objects.requireNonNull(plan.systems().get(run.system())).supervision();
+        Future<?> unused =
+                Threads.supplyAsync(() -> services.programs().find(job.run()))
+                        .exceptionally(fault -> new Found.Missing(fault.toString()))
+                        .completeOnTimeout(
+                                new Found.Missing(
+                                        "the folder of " + job.run().name() + " does not answer"),
+                                run.limit().toMillis(),
+                                TimeUnit.MILLISECONDS)
+                        .thenAccept(
+                                found -> {
+                                    if (found instanceof Found.Script script) {
+                                        answered(
+                                                JobRequests.alive(run, script.file(), job),
+                                                Optional.empty());
+                                    } else {
+                                        answered(
+                                                run, Optional.of(((Found.Missing) found).reason()));
+                                    }
+                                });
+    }
+
+    /** Any thread may call this. */
+    private void answered(Run run, Optional<String> refusal) {
+        loop.execute(
+                () -> {
+                    // If the lease has ended meanwhile, the node cancels the run.
+                    if (loop.dispatch(new Event.Ticked()) && waiting.remove(run.id())) {
+                        refusal.ifPresentOrElse(
+                                why -> inbox.runEnded(run.id(), new RunOutcome.NotStarted(why)),
+                                () -> start(run));
+                    }
+                });
+    }
+
+    private void start(Run run) {
+        if (run.resourceAgent() instanceof ResourceAgent.Driver) {
+            drivers.run(run, inbox::runEnded, loop::submit);
+        } else {
+            services.scripts().run(run, loop.leaseLeft(), inbox::runEnded);
+        }
+    }
+
+    void cancel(long run, Duration grace) {
+        if (waiting.remove(run)) {
+            inbox.runEnded(run, new RunOutcome.NotStarted("cancelled before its start"));
+        } else if (!services.drivers().cancel(run, grace)) {
+            services.scripts().cancel(run, grace);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package flip.agent.script;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.config.ScriptsDirs;
+import flip.agent.disk.DataDirException;
+import flip.agent.disk.StateFile;
+import flip.agent.disk.StateFileContent;
+import flip.membership.protocol.PersistentState;
+import flip.membership.wire.Wire;
+import flip.membership.wire.WireException;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Programs that this host runs for the cluster. The agreed configuration only chooses among them,
+ * because everybody with the key can change that.
+ *
+ * @param dirs the folders of scripts, and the programs that this host's file lists
+ * @param paths all absolute paths that are offered
+ */
+public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> paths) {
+    /**
+     * Finds what the file of this host lists or names. A program of an earlier file stays offered
+     * while the state needs it: its data may have to be released.
+     *
+     * @param file systems of that file; empty if it is refused
+     */
+    public static ProgramAllowlist of(
+            ScriptsDirs dirs, Optional<ClusterSpec> file, Path dataDir, ClusterSpecReader reader) {
+        Set<String> paths = stillNeeded(dataDir, reader);
+        paths.addAll(dirs.programs());
+        file.ifPresent(clusterSpec -> paths.addAll(pathsIn(clusterSpec)));
+        return new ProgramAllowlist(dirs, ImmutableSortedSet.copyOf(paths));
+    }
+
+    /**
+     * Lines for the note in data_dir: the paths, and each folder of scripts_dir with a final slash.
+     */
+    public Set<String> toLines() {
+        Set<String> lines = new LinkedHashSet<>(paths);
+        if (dirs.owners().isEmpty()) {
+            dirs.folders().forEach(folder -> lines.add(folder + "/"));
+        }
+        return lines;
+    }
+
+    /** The scripts_dir with which the agent ran last. Empty if it had none, or nobody knows. */
+    public static Optional<ScriptsDirs> notedDirs(Path dataDir) {
+        try {
+            ImmutableList<Path> folders =
+                    StateFile.peekPrograms(dataDir).orElse(Set.of()).stream()
+                            .filter(line -> line.endsWith("/"))
+                            .map(Path::of)
+                            .collect(ImmutableList.toImmutableList());
+            return folders.isEmpty() || !StateFile.isPrivate(dataDir)
+                    ? Optional.empty()
+                    : Optional.of(new ScriptsDirs(folders, ImmutableSet.of(), ImmutableSet.of()));
+        } catch (DataDirException | IllegalArgumentException e) {
+            return Optional.empty(); // The caller names the folders that it uses instead.
+        }
+    }
+
+    private static Set<String> stillNeeded(Path dataDir, ClusterSpecReader reader) {
+        Set<String> needed = new TreeSet<>();
+        try {
+            if (StateFile.isPrivate(dataDir)
+                    && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
+                PersistentState state = Wire.decodeState(payload.bytes());
+                Set<String> texts = new TreeSet<>(List.of(state.configurationText()));
+                state.possibleHoldings()
+                        .parts()
+                        .forEach(part -> texts.add(part.configurationText()));
+                texts.remove("");
+                texts.forEach(text -> needed.addAll(pathsIn(reader.read(text))));
+                needed.retainAll(StateFile.peekPrograms(dataDir).orElse(Set.of()));
+            }
+        } catch (DataDirException | WireException | IllegalArgumentException e) {
+            needed.clear(); // The code that acts on the state reports the error.
+        }
+        return needed;
+    }
+
+    /** Absolute paths among the scripts and drivers of a configuration. */
+    public static Set<String> pathsIn(ClusterSpec clusterSpec) {
+        Set<String> paths = new TreeSet<>();
+        for (SystemSpec spec : clusterSpec.systems().values()) {
+            paths.add(spec.resourceAgent().name(Verb.ALIVE));
+            paths.add(spec.resourceAgent().name(Verb.DOWN));
+            spec.supervision().programs().stream()
+                    .filter(it -> it.arguments().isEmpty())
+                    .forEach(it -> paths.add(it.name()));
+        }
+        paths.removeIf(name -> !name.startsWith("/") || name.endsWith("/"));
+        return paths;
+    }
+
+    /** Sentences about programs that only an earlier file names. */
+    public List<String> leftOver(ClusterSpec file) {
+        return paths.stream()
+                .filter(path -> !dirs.offers(path) && !pathsIn(file).contains(path))
+                .map(
+                        path ->
+                                "the cluster has used "
+                                        + path
+                                        + ", which is not listed in \"programs\" on this host. It stays offered. Remove it from the cluster, wait until `down` has succeeded here, and then restart the agent")
+                .toList();
+    }
+
+    /** Tells why programs of the checks, job and hooks of a system cannot be started here. */
+    public static List<String> missing(SystemSpec spec, ScriptsDirs dirs) {
+        ScriptResolver folders = new ScriptResolver(dirs.folders(), dirs::trusts);
+        List<String> reasons = new ArrayList<>();
+        for (Program program : spec.supervision().programs()) {
+            if (folders.find(program.name()) instanceof ScriptResolver.Found.Missing nothing) {
+                reasons.add(nothing.reason());
+            }
+        }
+        return reasons;
+    }
+
+    /** The search that finds these programs, and no others. */
+    public ScriptResolver folders() {
+        return new ScriptResolver(
+                dirs.folders(), dirs::trusts, name -> dirs.offers(name) || paths.contains(name));
+    }
+}

@@ -1,0 +1,77 @@
+package flip.agent;
+
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Test;
+
+/** Which classes of the agent may use which libraries, and which parts of the JDK. */
+class LibraryUseTest {
+    private static final JavaClasses SHELL =
+            new ClassFileImporter()
+                    .withImportOption(new ImportOption.DoNotIncludeTests())
+                    .importPackages("flip.agent");
+
+    @Test
+    void theAgentsClassesAreFound() {
+        assertThat(SHELL.contain(Main.class)).isTrue();
+    }
+
+    @Test
+    void onlyTheCommandsUseTheCommandLineLibrary() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("flip.agent", "flip.agent.cli..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("picocli..", "flip.agent.cli..")
+                .because("the daemon starts without it")
+                .check(SHELL);
+    }
+
+    @Test
+    void onlyTelemetryUsesTheBackEndOfTheLog() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("flip.agent.telemetry")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("ch.qos.logback..", "java.util.logging..")
+                .because("all others write to slf4j")
+                .check(SHELL);
+    }
+
+    @Test
+    void onlyOneClassReadsTheProcessesOfOtherUsers() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("HostProcesses")
+                .should()
+                .callMethodWhere(
+                        target(nameMatching("children|descendants|allProcesses"))
+                                .and(target(owner(nameMatching("java.lang.Process.*")))))
+                .because("the JDK reads all of /proc for that, and any user can make it hang")
+                .check(SHELL);
+    }
+
+    /** Rules are switched off only by tests in the lab. The agent always runs with all of them. */
+    @Test
+    void noShippedClassSwitchesARuleOff() {
+        JavaClasses shipped =
+                new ClassFileImporter()
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .importPackages("flip.agent", "flip.systems", "flip.membership");
+
+        noClasses()
+                .should()
+                .callMethod("flip.membership.Rules", "without", "[Lflip.membership.Rule;")
+                .because("each rule stops a fault that was found")
+                .check(shipped);
+    }
+}

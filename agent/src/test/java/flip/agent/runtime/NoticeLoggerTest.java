@@ -1,0 +1,29 @@
+package flip.agent.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.membership.Notice;
+import flip.membership.protocol.ServerId;
+import org.junit.jupiter.api.Test;
+
+class NoticeLoggerTest {
+    @Test
+    void twoFilesOfOneVersionAreReportedWithBothServersAndTheKeysThatDiffer() {
+        Notice notice =
+                new Notice.ConfigDiffers(
+                        new ServerId("flip"),
+                        new ServerId("flip2"),
+                        3,
+                        "{\"quorum\":2,\"version\":3}",
+                        "{\"quorum\":1,\"version\":3}");
+
+        assertThat(NoticeLogger.sentence(notice))
+                .isEqualTo(
+                        "version 3 of the configuration differs between flip (here) and flip2 in"
+                                + " quorum: make them equal, or give the newer one a higher version");
+        assertThat(notice.sentence())
+                .startsWith(
+                        "version 3 of the configuration differs between flip (here) and flip2:");
+        assertThat(notice.isWarning()).isTrue();
+    }
+}

@@ -1,0 +1,34 @@
+package flip.lab.bench;
+
+import java.util.List;
+
+/**
+ * Part of the bench: one thing that is measured for each contender. It is a section of the page.
+ */
+interface Benchmark {
+    /** Name on the command line, and heading on the page. */
+    String name();
+
+    /** Description for the page: what is done, and what is measured. */
+    String about();
+
+    /** Number of runs for each contender. */
+    int runs();
+
+    /**
+     * Whether each run is the first fault of a cluster that has stood for a while. That is what
+     * happens to users: a cluster stands for months, and then one server fails.
+     */
+    default boolean isFirstFault() {
+        return false;
+    }
+
+    /** Whether this entrant can be measured. */
+    boolean isFor(ContenderSpec contenderSpec);
+
+    /**
+     * Does one run with a contender that runs everywhere. It leaves it running, unless another run
+     * gets another cluster. Runs are counted from 1.
+     */
+    List<Samples> run(BenchFixture benchFixture, int number);
+}

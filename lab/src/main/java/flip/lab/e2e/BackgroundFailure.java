@@ -1,0 +1,26 @@
+package flip.lab.e2e;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** Failure of a thread of the laboratory, kept until somebody asks for its results. */
+final class BackgroundFailure {
+    private final String who;
+    private final Deque<Throwable> causes = new ArrayDeque<>();
+
+    BackgroundFailure(String who) {
+        this.who = who;
+    }
+
+    /** Keeps a failure. Only the first one counts, because the thread ends with it. */
+    synchronized void raise(Throwable cause) {
+        causes.add(cause);
+    }
+
+    /** Throws if there was a failure. Without the thread, silence would prove nothing. */
+    synchronized void check() {
+        if (!causes.isEmpty()) {
+            throw new IllegalStateException(who + " failed", causes.getFirst());
+        }
+    }
+}

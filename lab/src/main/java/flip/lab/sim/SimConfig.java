@@ -1,0 +1,56 @@
+package flip.lab.sim;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
+import flip.systems.catalog.SystemSpec;
+
+/**
+ * Configuration of a simulated cluster, as values.
+ *
+ * @param version the higher one wins
+ * @param quorum number of voters that must agree
+ * @param timing durations of the protocol
+ * @param servers all servers
+ * @param systems all systems
+ */
+record SimConfig(
+        long version,
+        int quorum,
+        Timing timing,
+        ImmutableList<Server> servers,
+        ImmutableList<SystemSpec> systems) {
+
+    /** Creates a layout whose quorum is a majority of the voters. */
+    static SimConfig of(
+            long version,
+            Timing timing,
+            ImmutableList<Server> servers,
+            ImmutableList<SystemSpec> systems) {
+        int voters = (int) servers.stream().filter(Server::voter).count();
+        return new SimConfig(version, voters / 2 + 1, timing, servers, systems);
+    }
+
+    ImmutableSortedSet<ServerId> voters() {
+        return Roster.of(servers).voters();
+    }
+
+    boolean has(ServerId server) {
+        return servers.stream().anyMatch(it -> it.id().equals(server));
+    }
+
+    SimConfig with(ImmutableList<SystemSpec> changed) {
+        return new SimConfig(version + 1, quorum, timing, servers, changed);
+    }
+
+    SimConfig with(ImmutableList<Server> someServers, ImmutableList<SystemSpec> someSystems) {
+        return new SimConfig(version + 1, quorum, timing, someServers, someSystems);
+    }
+
+    SimConfig with(Timing changed) {
+        return new SimConfig(version + 1, quorum, changed, servers, systems);
+    }
+}

@@ -1,0 +1,98 @@
+package flip.lab.sim;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Small random changes of systems. */
+final class SimConfigs {
+    private SimConfigs() {}
+
+    static SystemSpec withLots(SystemSpec it, ImmutableList<DataGroup> groups) {
+        return copy(it, groups, it.servers());
+    }
+
+    static SystemSpec withServers(SystemSpec it, ImmutableList<ServerId> servers) {
+        return copy(it, it.groups(), servers);
+    }
+
+    static SystemSpec withTool(SystemSpec it, ResourceAgent resourceAgent) {
+        return copy(it, it.groups(), it.servers(), resourceAgent);
+    }
+
+    static SystemSpec withConflict(SystemSpec it, SystemSpec.Conflict conflict) {
+        return copy(it, it.groups(), it.servers(), it.resourceAgent(), conflict);
+    }
+
+    private static SystemSpec copy(
+            SystemSpec it, ImmutableList<DataGroup> groups, ImmutableList<ServerId> servers) {
+        return copy(it, groups, servers, it.resourceAgent());
+    }
+
+    private static SystemSpec copy(
+            SystemSpec it,
+            ImmutableList<DataGroup> groups,
+            ImmutableList<ServerId> servers,
+            ResourceAgent resourceAgent) {
+        return copy(it, groups, servers, resourceAgent, it.conflict());
+    }
+
+    private static SystemSpec copy(
+            SystemSpec it,
+            ImmutableList<DataGroup> groups,
+            ImmutableList<ServerId> servers,
+            ResourceAgent resourceAgent,
+            SystemSpec.Conflict conflict) {
+        return new SystemSpec(
+                it.name(),
+                it.kind(),
+                groups,
+                servers,
+                resourceAgent,
+                it.policy(),
+                conflict,
+                it.timeout(),
+                it.retries(),
+                it.retryDelay(),
+                it.failureTimeout(),
+                it.handoverTimeout(),
+                it.parallel(),
+                it.supervision());
+    }
+
+    /** Gives each system a health check, and draws its failback and what happens when all fail. */
+    static SimConfig withHealth(SimConfig it, RandomGenerator random) {
+        List<Duration> failbacks =
+                List.of(Duration.ZERO, it.timing().longestBinding(), Supervision.MANUAL);
+        ImmutableList.Builder<SystemSpec> systems = ImmutableList.builder();
+        for (SystemSpec spec : it.systems()) {
+            int failback = spec.kind() == SystemSpec.Kind.REPLICATE ? 0 : random.nextInt(3);
+            systems.add(spec.with(health(random.nextInt(4) == 0, failbacks.get(failback))));
+        }
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
+    }
+
+    static Supervision health(boolean releases, Duration failback) {
+        Duration second = Duration.ofSeconds(1);
+        HealthCheck check =
+                new HealthCheck(
+                        HealthCheck.Kind.PROCESS,
+                        ImmutableList.of("nginx"),
+                        true,
+                        second,
+                        second,
+                        1,
+                        1,
+                        Fitness.UNFIT);
+        return Supervision.of(ImmutableList.of(check), releases, failback, Program.NONE);
+    }
+}

@@ -1,0 +1,35 @@
+package flip.lab.sim;
+
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.DriverLease;
+import flip.systems.NodeExit;
+import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.DatumName;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/** Everything around a host that it does not own. */
+interface SimEnvironment {
+    /** Reader of configurations. */
+    ClusterSpecReader reader();
+
+    /** Creates the node of a new process on that host. */
+    Core process(SimHost host, ClusterSpecReader reading, Moment now, RandomGenerator random);
+
+    /** Hands a message to the network. */
+    void send(ServerId from, ServerId to, Message message);
+
+    /** Tells everybody on the segment that a server claims that thing. */
+    void announce(ServerId where, DatumName datum);
+
+    /** Lease of a driver for that system, if its agent renews it now. */
+    DriverLease leaseOf(String system, Moment now, Moment quorumLease);
+
+    /** Shortest guard of all configurations. In that time, a server can release what it holds. */
+    Duration guard();
+
+    /** The process has ended by itself. */
+    void ended(SimHost host, NodeExit nodeExit);
+}

@@ -1,0 +1,82 @@
+package flip.lab.sim;
+
+import flip.lab.check.Checks;
+import flip.lab.check.Holds;
+import flip.lab.check.Violation;
+import flip.membership.Notice;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.NodeStatus;
+import flip.systems.Run;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Verb;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects what a node did in a step, and tells the checkers when the step is over. */
+final class StepObserver {
+    private final ServerId id;
+    private final Checks checks;
+    private final Holds holds;
+    private final List<Run> begun = new ArrayList<>();
+    private boolean installed;
+
+    StepObserver(ServerId id, Checks checks, Holds holds) {
+        this.id = id;
+        this.checks = checks;
+        this.holds = holds;
+    }
+
+    /** The node starts a run, and the run begins in this step. */
+    void begins(Run run) {
+        begun.add(run);
+    }
+
+    /** The node gives notice of something. */
+    void onNotice(Notice notice) {
+        installed |= notice instanceof Notice.Installed || notice instanceof Notice.Assigned;
+    }
+
+    /** The node is gone. */
+    void forgets() {
+        begun.clear();
+    }
+
+    /** Runs a step of the node. A failed assertion of the node is a violation like any other. */
+    void steps(Runnable step, Event event) {
+        try {
+            step.run();
+        } catch (AssertionError broken) {
+            Violation violation = new Violation("core", id + " on " + event + ": " + broken);
+            violation.initCause(broken);
+            throw violation;
+        }
+    }
+
+    /** A run begins, for a node with that status. */
+    void begun(Run run, NodeStatus status) {
+        if (run.verb() == Verb.ALIVE) {
+            DatumName datum = new DatumName(run.system(), run.datum());
+            boolean driven = run.resourceAgent() instanceof ResourceAgent.Driver;
+            holds.begin(id, datum, status.incarnation(), driven);
+        }
+        checks.running(id, run, status);
+    }
+
+    /** A step is over. */
+    void stepped(Core core, Moment now) {
+        if (begun.isEmpty() && !installed) {
+            return;
+        }
+        NodeStatus status = core.status(now);
+        if (installed) {
+            installed = false;
+            checks.installed(id, status);
+        }
+        List<Run> runs = List.copyOf(begun);
+        begun.clear();
+        runs.forEach(run -> begun(run, status));
+    }
+}

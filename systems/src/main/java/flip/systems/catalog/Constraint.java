@@ -1,0 +1,112 @@
+package flip.systems.catalog;
+
+import flip.membership.protocol.ServerId;
+import java.util.stream.Stream;
+
+/**
+ * Instruction of an operator to a running cluster. It is part of the agreed document, and no file
+ * undoes it.
+ *
+ * @param server id of the server that it is about; empty if there is none
+ * @param system name of the system; empty for all
+ * @param group name of the group; empty for all
+ * @param note who gave it, when, why, and until when
+ */
+public record Constraint(Kind kind, String server, String system, String group, Metadata note) {
+    /** Most orders in one document. */
+    public static final int MAX_CONSTRAINTS = 256;
+
+    /** Kind of an order. */
+    public enum Kind {
+        /** The server holds nothing, and still votes. */
+        DRAIN,
+        /** The server does not hold a system, or one group of it. */
+        BAN,
+        /** The group is on the server whenever that may have it. */
+        MOVE,
+        /** No server runs a script, unless it must release its data. */
+        PAUSE,
+        /** Each server ends its wait for a failback, once. */
+        FAILBACK
+    }
+
+    /**
+     * Circumstances of an order. The core reads no clock: the agents end an order in time.
+     *
+     * @param author user and server
+     * @param atMillis time of day at which it was given, in milliseconds since 1970
+     * @param untilMillis time of day at which it ends; 0 for none
+     * @param reason one line; may be empty
+     */
+    public record Metadata(String author, long atMillis, long untilMillis, String reason) {
+        /** Most characters of author and reason. */
+        public static final int MAX_LENGTH = 200;
+
+        public Metadata {
+            if (!isLine(author)
+                    || !isLine(reason)
+                    || Math.max(author.length(), reason.length()) > MAX_LENGTH) {
+                throw new IllegalArgumentException(
+                        "an author or a reason is one line of at most "
+                                + MAX_LENGTH
+                                + " characters");
+            }
+        }
+    }
+
+    public Constraint {
+        if (!Stream.of(server, system, group).allMatch(Constraint::isLine)) {
+            throw new IllegalArgumentException("a name has no control characters");
+        }
+        boolean hasServer = kind != Kind.PAUSE && kind != Kind.FAILBACK;
+        boolean fits =
+                switch (kind) {
+                    case DRAIN, PAUSE -> system.isEmpty() && group.isEmpty();
+                    case BAN -> !system.isEmpty();
+                    case MOVE -> !system.isEmpty() && !group.isEmpty();
+                    case FAILBACK -> group.isEmpty();
+                };
+        if (!fits || hasServer == server.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "an order to " + kind + " lacks a name, or has one too many");
+        }
+        if (hasServer) {
+            ServerId unused = new ServerId(server); // Refuses what can be no id.
+        }
+    }
+
+    static boolean isLine(String text) {
+        return text.codePoints()
+                .noneMatch(
+                        it ->
+                                Character.isISOControl(it)
+                                        || Character.getType(it) == Character.SURROGATE);
+    }
+
+    /** Returns whether both are about the same thing, so that the later one replaces the other. */
+    public boolean replaces(Constraint other) {
+        return kind == other.kind
+                && system.equals(other.system)
+                && group.equals(other.group)
+                && (kind == Kind.MOVE || server.equals(other.server));
+    }
+
+    /** Returns whether this order has a say in where the group is. */
+    public boolean concerns(String ofSystem, String ofGroup) {
+        return !server.isEmpty()
+                && (system.isEmpty() || system.equals(ofSystem))
+                && (group.isEmpty() || group.equals(ofGroup));
+    }
+
+    /** The order as a statement, without its note. */
+    public String sentence() {
+        String what = system + (group.isEmpty() ? "" : "/" + group);
+        return switch (kind) {
+            case DRAIN -> server + " is drained";
+            case BAN -> server + " is banned from " + what;
+            case MOVE -> what + " is moved to " + server;
+            case PAUSE -> "flip is paused";
+            case FAILBACK -> (what.isEmpty() ? "everything" : what) + " goes home";
+        };
+    }
+}

@@ -1,0 +1,269 @@
+package flip.systems.placement;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.ServerCondition;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Document;
+import flip.systems.catalog.Revision;
+import flip.systems.catalog.SystemSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The next revision of the agreed document, while it is being made. Every change takes this path: a
+ * file, a command, and the end of an order. A refusal is an {@link IllegalArgumentException} with a
+ * sentence for the operator.
+ */
+public final class DocumentDraft {
+    private final ClusterSpec inForce;
+    private final View view;
+    private final List<Constraint> constraints;
+    private final List<Constraint> given = new ArrayList<>();
+    private ClusterSpec file;
+    private ImmutableList<String> keyIds;
+    private Predicate<String> failbacks = system -> false;
+
+    /** Begins with the document that the view puts in force. */
+    public DocumentDraft(ClusterSpec inForce, View view) {
+        this.inForce = inForce;
+        this.view = view;
+        file = inForce;
+        constraints = new ArrayList<>(inForce.revision().constraints());
+        keyIds = inForce.revision().keyIds();
+    }
+
+    /** The document with which a cluster of this file begins. */
+    public static ClusterSpec first(ClusterSpec file) {
+        return Document.of(
+                file,
+                file.configuration().file().version(),
+                Revision.FIRST,
+                Balancer.first(file)::of);
+    }
+
+    /** Replaces the configuration. Orders stay, unless their server or their data are gone. */
+    public DocumentDraft configure(ClusterSpec next) {
+        constraints.replaceAll(constraint -> following(constraint, next));
+        file = next;
+        return this;
+    }
+
+    /** A group is named after its first datum by default. So its orders must follow its data. */
+    private Constraint following(Constraint constraint, ClusterSpec next) {
+        SystemSpec was = file.systems().get(constraint.system());
+        SystemSpec spec = next.systems().get(constraint.system());
+        if (was == null || spec == null || group(spec, constraint).isPresent()) {
+            return constraint;
+        }
+        return group(was, constraint).stream()
+                .flatMap(group -> group.data().stream())
+                .flatMap(
+                        datum ->
+                                spec.groups().stream()
+                                        .filter(it -> it.find(datum.id()).isPresent()))
+                .findFirst()
+                .map(
+                        it ->
+                                new Constraint(
+                                        constraint.kind(),
+                                        constraint.server(),
+                                        constraint.system(),
+                                        it.name(),
+                                        constraint.note()))
+                .orElse(constraint);
+    }
+
+    public DocumentDraft keys(ImmutableList<String> ids) {
+        keyIds = ids;
+        return this;
+    }
+
+    /** Adds an order, in place of an earlier one about the same thing. */
+    public DocumentDraft add(Constraint constraint) {
+        whyVoid(constraint)
+                .ifPresent(
+                        why -> {
+                            throw new IllegalArgumentException(why);
+                        });
+        constraints.removeIf(constraint::replaces);
+        constraints.add(constraint);
+        given.add(constraint);
+        if (constraint.kind() == Constraint.Kind.DRAIN && inForce.revision().isPaused()) {
+            throw new IllegalArgumentException(
+                    "flip is paused, so nothing would move: first run `flip resume`");
+        }
+        if (constraint.kind() == Constraint.Kind.FAILBACK) {
+            failbacks =
+                    system -> constraint.system().isEmpty() || constraint.system().equals(system);
+            removeIf(it -> it.kind() == Constraint.Kind.MOVE && failbacks.test(it.system()));
+        }
+        return this;
+    }
+
+    public DocumentDraft removeIf(Predicate<Constraint> which) {
+        constraints.removeIf(which);
+        return this;
+    }
+
+    /** Returns whether an order or the keys differ from those in force. */
+    public boolean hasOtherConstraintsOrKeys() {
+        return !constraints.equals(inForce.revision().constraints())
+                || !keyIds.equals(inForce.revision().keyIds());
+    }
+
+    /** Reason why an order has no object; empty if it has one. */
+    private Optional<String> whyVoid(Constraint constraint) {
+        ImmutableSortedSet<ServerId> servers = file.configuration().roster().ids();
+        if (!constraint.server().isEmpty()
+                && !servers.contains(new ServerId(constraint.server()))) {
+            return Optional.of(
+                    "there is no server " + constraint.server() + "; the servers are " + servers);
+        }
+        SystemSpec spec = file.systems().get(constraint.system());
+        if (spec == null) {
+            return Optional.of(
+                            "there is no system "
+                                    + constraint.system()
+                                    + "; the systems are "
+                                    + file.systems().keySet())
+                    .filter(it -> !constraint.system().isEmpty());
+        }
+        if (!constraint.group().isEmpty() && group(spec, constraint).isEmpty()) {
+            return Optional.of("system " + spec.name() + " has no datum " + constraint.group());
+        }
+        if (!constraint.server().isEmpty()
+                && !spec.servers().contains(new ServerId(constraint.server()))) {
+            return Optional.of(
+                    constraint.server()
+                            + " does not carry system "
+                            + spec.name()
+                            + "; its servers are "
+                            + spec.servers());
+        }
+        return constraint.kind() == Constraint.Kind.MOVE && spec.kind() == SystemSpec.Kind.REPLICATE
+                ? Optional.of(
+                        "system "
+                                + spec.name()
+                                + " is on all of its servers, so nothing of it can be moved")
+                : Optional.empty();
+    }
+
+    private static Optional<DataGroup> group(SystemSpec spec, Constraint constraint) {
+        return spec.groups().stream()
+                .filter(it -> it.name().equals(constraint.group()))
+                .findFirst();
+    }
+
+    /** Deals the homes, and returns the document. */
+    public ClusterSpec build(String author, String summary) {
+        removeIf(constraint -> whyVoid(constraint).isPresent());
+        Revision revision =
+                new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds);
+        long number =
+                Math.max(
+                        inForce.configuration().version() + 1,
+                        file.configuration().file().version());
+        ClusterSpec undealt = Document.of(file, number, revision, (spec, group) -> List.of());
+        ClusterSpec next =
+                Document.of(
+                        file,
+                        number,
+                        revision,
+                        Balancer.after(inForce, undealt, view, failbacks)::of);
+        for (Constraint constraint : constraints) {
+            if (given.contains(constraint)) {
+                requireEffect(constraint, next);
+            }
+        }
+        if (revision.isPaused()) {
+            requireHoldersStay(next);
+        }
+        return next;
+    }
+
+    /** A removed server releases its data even in a pause, and nobody would take them. */
+    private void requireHoldersStay(ClusterSpec next) {
+        for (Move move : moves(next)) {
+            if (!next.configuration().roster().ids().containsAll(move.from())) {
+                throw new IllegalArgumentException(
+                        "flip is paused, so no server would take "
+                                + move.datum()
+                                + ": first run `flip resume`");
+            }
+        }
+    }
+
+    private void requireEffect(Constraint constraint, ClusterSpec next) {
+        SystemSpec spec = next.systems().get(constraint.system());
+        if (constraint.kind() == Constraint.Kind.MOVE && spec != null) {
+            ServerId to = new ServerId(constraint.server());
+            DataGroup group = group(spec, constraint).orElseThrow();
+            if (!new Placement(spec, view).eligible(group).contains(to)) {
+                throw new IllegalArgumentException(
+                        to
+                                + " cannot take "
+                                + spec.name()
+                                + "/"
+                                + group.name()
+                                + " now, because it is "
+                                + Placement.obstacle(spec, view, to, group)
+                                        .orElse("not known to be fit"));
+            }
+        } else if (constraint.kind() == Constraint.Kind.DRAIN
+                || constraint.kind() == Constraint.Kind.BAN) {
+            requireSuccessors(next);
+        }
+    }
+
+    /** Refuses a document that takes a datum from a fit server, and has no other one for it. */
+    public void requireSuccessors(ClusterSpec next) {
+        for (Move move : moves(next)) {
+            String system = move.datum().system();
+            boolean isLost =
+                    move.to().isEmpty()
+                            || (isAnyFit(move.from(), system) && !isAnyFit(move.to(), system));
+            if (isLost && !move.from().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "no other server is ready to take "
+                                + move.datum()
+                                + " from "
+                                + move.from().get(0)
+                                + "; `flip explain` says why");
+            }
+        }
+    }
+
+    private boolean isAnyFit(List<ServerId> servers, String system) {
+        return servers.stream()
+                .anyMatch(it -> view.fitness(it, system).compareTo(Fitness.RISING) < 0);
+    }
+
+    /** Moves that follow when that document comes into force, and the servers have acted on it. */
+    public ImmutableList<Move> moves(ClusterSpec next) {
+        return Move.between(
+                inForce,
+                view,
+                next,
+                view.with(
+                        ImmutableSortedSet.copyOf(
+                                Sets.filter(view.exclusions(), it -> !endsByFailback(it)))));
+    }
+
+    private boolean endsByFailback(Exclusion entry) {
+        Fitness fitness = view.fitness(entry.server(), entry.system());
+        boolean isOfFailure =
+                ServerCondition.in(entry).isEmpty() && !entry.group().equals(Exclusion.ALL);
+        return failbacks.test(entry.system())
+                && (isOfFailure || fitness.compareTo(Fitness.WAITING) <= 0);
+    }
+}
