@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /**
  * Several nodes on a perfect network with perfect disks. Faults of the world are the simulator's
- * part. A house has the name of its server. With an apostrophe, it is another machine with the same
+ * part. A node has the name of its server. With an apostrophe, it is another machine with the same
  * id.
  */
 final class NodeCluster {

@@ -56,7 +56,7 @@ public final class CommandExecutor {
     private final Duration arrivalTimeout;
 
     /**
-     * Makes the desk.
+     * Makes the executor.
      *
      * @param file this server's configuration
      */

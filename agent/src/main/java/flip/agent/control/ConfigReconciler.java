@@ -53,7 +53,7 @@ public final class ConfigReconciler implements AutoCloseable {
     private final ClusterAccess cluster;
     private final ProposalSubmitter proposals;
     private final ClusterKeys keys;
-    private final ScheduledThreadPoolExecutor executor = Threads.scheduler("flip-upkeep");
+    private final ScheduledThreadPoolExecutor executor = Threads.scheduler("flip-config");
 
     private final ConstraintTimers constraintTimers = new ConstraintTimers();
     private final AtomicBoolean isWoken = new AtomicBoolean();

@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The desk of server a, in a cluster that is up and agrees to everything at once. The other servers
- * have the keys that a has.
+ * The command executor of server a, in a cluster that is up and agrees to everything at once. The
+ * other servers have the keys that a has.
  */
 final class InstantCluster implements ClusterAccess {
     static final String FILE =

@@ -35,7 +35,7 @@ final class FuzzCluster {
         }
     }
 
-    /** Read once, because it is the same for each street. */
+    /** Read once, because it is the same for each cluster. */
     private static final Map<ServerId, ClusterSpec> FILES = new ConcurrentHashMap<>();
 
     private final Map<ServerId, FuzzNode> testNodes = new TreeMap<>();

@@ -41,7 +41,7 @@ final class MessageForger {
         this.fuzzCluster = fuzzCluster;
     }
 
-    /** Makes a message to this house in the name of another server. */
+    /** Makes a message to this node in the name of another server. */
     Message message(FuzzNode victim, ServerId sender) {
         Optional<Header> truth =
                 fuzzCluster.testNode(sender.value()) == null

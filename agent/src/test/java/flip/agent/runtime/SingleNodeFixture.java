@@ -76,7 +76,7 @@ public final class SingleNodeFixture {
                 link, commandExecutor(settings(1)), stepRecorder, List.of(), List::of);
     }
 
-    /** The desk of an agent that began with these settings. */
+    /** The command executor of an agent that began with these settings. */
     public CommandExecutor commandExecutor(Settings settings) {
         ProgramRunner programs =
                 new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file());

@@ -58,7 +58,7 @@ class WrongStartTest {
         ClusterFile elsewhere = file.copy();
         elsewhere.json().addProperty("bind", fixture.host("flip2").ip());
 
-        Daemon second = fixture.agents().start("flip2", "flip", elsewhere);
+        fixture.agents().start("flip2", "flip", elsewhere);
 
         fixture.awaitLogLine(LogPatterns.SAME_ID, "flip", "flip1", "flip2");
         fixture.awaitTable(ALL_UP);
