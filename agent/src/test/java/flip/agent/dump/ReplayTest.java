@@ -70,7 +70,7 @@ class ReplayTest {
         try (GZIPInputStream in = new GZIPInputStream(Files.newInputStream(file))) {
             assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
                     .doesNotContainPattern("[\033\007\u009b\u202e]")
-                    .containsPattern("> tell .*a.\\[H");
+                    .containsPattern("> publish .*a.\\[H");
         }
         assertThat(replay(file)).as("%s", told).isEqualTo(Verdict.EQUAL);
     }
@@ -189,9 +189,9 @@ class ReplayTest {
 
         assertRefused(
                 dump,
-                "flip-dump 4",
+                "flip-dump 5",
                 "flip-dump 1",
-                "begins with \"flip-dump 1\", and not with \"flip-dump 4\"");
+                "begins with \"flip-dump 1\", and not with \"flip-dump 5\"");
         assertRefused(dump, "ticked", "stopped", "at line 3: unknown event stopped");
         assertRefused(dump, "end " + SOME_STEPS, "end 1", "60 steps, and then \"end 1\"");
         assertRefused(dump, "end " + SOME_STEPS + "\n", "", "is cut off after line");
