@@ -56,8 +56,8 @@ class PackageDependenciesTest {
             cli.doctor  -> cli.common api config config.json net script
             cli.init    -> cli.common config config.json
             cli.migrate -> cli.common config config.json dump
-            cli.orders  -> cli.common api config config.json script
-            cli         -> cli.common cli.demo cli.doctor cli.init cli.migrate cli.orders
+            cli.cluster -> cli.common api config config.json script
+            cli         -> cli.common cli.demo cli.doctor cli.init cli.migrate cli.cluster
             cli         -> api config config.json disk driver dump plugins script
             """;
 

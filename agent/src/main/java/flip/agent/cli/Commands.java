@@ -2,6 +2,7 @@ package flip.agent.cli;
 
 import static java.util.Comparator.comparingInt;
 
+import flip.agent.cli.cluster.ConstraintCommands;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.PrintableWriter;
@@ -10,7 +11,6 @@ import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
 import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
-import flip.agent.cli.orders.ConstraintCommands;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.TextSanitizer;
 import java.io.PrintStream;

@@ -96,10 +96,10 @@ final class SystemsReader {
                     "no server carries system " + name + ", so no server can hold its data",
                     "Add " + ProblemText.quoted(name) + " to the \"systems\" of some servers.");
         }
-        ResourceAgentReader resourceAgent = new ResourceAgentReader(fields);
+        ResourceAgentReader agentReader = new ResourceAgentReader(fields);
         SystemSpec.Kind kind = fields.choice("type", KINDS).orElse(SystemSpec.Kind.SHARD);
         Json.ObjectNode common =
-                Stream.of(resourceAgent.config(), shared, fields.object("config", OBJECT))
+                Stream.of(agentReader.config(), shared, fields.object("config", OBJECT))
                         .reduce(CanonicalJson::merged)
                         .orElseThrow();
         Json.ObjectNode config =
@@ -132,14 +132,13 @@ final class SystemsReader {
         Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));
         boolean fencesItself =
                 policy == SystemSpec.NoQuorumPolicy.STOP
-                        && resourceAgent.isAlwaysLeased(
-                                Stream.concat(Stream.of(shared), overrides));
+                        && agentReader.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
         return new SystemSpec(
                 name,
                 kind,
                 groups,
                 carriers,
-                resourceAgent.read(),
+                agentReader.read(),
                 policy,
                 fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD),
                 fields.duration("timeout", MIN_DURATION).orElse(Duration.ofSeconds(10)),
@@ -148,7 +147,7 @@ final class SystemsReader {
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
                 fields.duration("handover_timeout", Duration.ZERO).orElse(Duration.ofSeconds(30)),
                 fields.whole("parallel", 1, MAX_PARALLEL)
-                        .orElse(resourceAgent.isDriver() ? PARALLEL_REQUESTS : 8L)
+                        .orElse(agentReader.isDriver() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
                 new SupervisionReader(fields).read(kind, fencesItself));
     }

@@ -102,8 +102,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
         // Events need INFO, even if the console shows less.
         loggers.getLogger("flip")
                 .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.INFO : Level.DEBUG);
-        LogLayout simConfig = new LogLayout(isJournal());
-        setAppender(loggers, CONSOLE, level, event -> output.accept(simConfig.doLayout(event)));
+        LogLayout layout = new LogLayout(isJournal());
+        setAppender(loggers, CONSOLE, level, event -> output.accept(layout.doLayout(event)));
     }
 
     /** Adds an appender to the root logger, in place of any with that name. */

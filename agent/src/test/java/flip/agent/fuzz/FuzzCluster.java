@@ -38,7 +38,7 @@ final class FuzzCluster {
     /** Read once, because it is the same for each cluster. */
     private static final Map<ServerId, ClusterSpec> FILES = new ConcurrentHashMap<>();
 
-    private final Map<ServerId, FuzzNode> testNodes = new TreeMap<>();
+    private final Map<ServerId, FuzzNode> fuzzNodes = new TreeMap<>();
     private final PriorityQueue<Due> due = new PriorityQueue<>();
     private final Deque<Message.Body> bodies = new ArrayDeque<>();
     private Moment now = new Moment(Duration.ofSeconds(1000).toNanos());
@@ -47,7 +47,7 @@ final class FuzzCluster {
     FuzzCluster(List<String> names) {
         for (String name : names) {
             ServerId id = new ServerId(name);
-            testNodes.put(
+            fuzzNodes.put(
                     id,
                     new FuzzNode(this, id, FILES.computeIfAbsent(id, FuzzCluster::clusterSpec)));
         }
@@ -70,12 +70,12 @@ final class FuzzCluster {
         return new AgreedSpecReader(self);
     }
 
-    FuzzNode testNode(String name) {
-        return testNodes.get(new ServerId(name));
+    FuzzNode fuzzNode(String name) {
+        return fuzzNodes.get(new ServerId(name));
     }
 
-    List<FuzzNode> testNodes() {
-        return List.copyOf(testNodes.values());
+    List<FuzzNode> fuzzNodes() {
+        return List.copyOf(fuzzNodes.values());
     }
 
     Moment now() {
@@ -96,9 +96,9 @@ final class FuzzCluster {
         if (bodies.size() > MAX_BODIES) {
             bodies.removeFirst();
         }
-        FuzzNode testNode = testNodes.get(to);
-        if (testNode != null && !testNode.isCutOff()) {
-            after(NETWORK, () -> testNode.received(message));
+        FuzzNode fuzzNode = fuzzNodes.get(to);
+        if (fuzzNode != null && !fuzzNode.isCutOff()) {
+            after(NETWORK, () -> fuzzNode.received(message));
         }
     }
 

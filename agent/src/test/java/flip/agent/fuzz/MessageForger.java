@@ -44,7 +44,7 @@ final class MessageForger {
     /** Makes a message to this node in the name of another server. */
     Message message(FuzzNode victim, ServerId sender) {
         Optional<Header> truth =
-                fuzzCluster.testNode(sender.value()) == null
+                fuzzCluster.fuzzNode(sender.value()) == null
                         ? Optional.empty()
                         : said(sender, victim);
         Header header = header(victim, sender, truth);
@@ -52,7 +52,7 @@ final class MessageForger {
     }
 
     private Optional<Header> said(ServerId sender, FuzzNode victim) {
-        return fuzzCluster.testNode(sender.value()).lastSaid(victim.id());
+        return fuzzCluster.fuzzNode(sender.value()).lastSaid(victim.id());
     }
 
     private Header header(FuzzNode victim, ServerId sender, Optional<Header> truth) {
@@ -150,7 +150,7 @@ final class MessageForger {
         ServerId target = choices.once(2) ? choices.of(NAMES) : victim.id();
         ServerId of = choices.once(2) ? choices.of(NAMES) : sender;
         Optional<Header> truth =
-                fuzzCluster.testNode(of.value()) == null ? Optional.empty() : said(of, victim);
+                fuzzCluster.fuzzNode(of.value()) == null ? Optional.empty() : said(of, victim);
         Header inner = of.equals(sender) ? header : header(victim, of, truth);
         return new Message.Relay(target, new Message(inner, body(victim, of, inner, 1)));
     }

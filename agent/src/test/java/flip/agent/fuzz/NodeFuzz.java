@@ -26,30 +26,30 @@ public final class NodeFuzz {
         FuzzCluster fuzzCluster = new FuzzCluster(List.of("a", "b", "c"));
         MessageForger forger = new MessageForger(choices, fuzzCluster);
         boolean oneIsMissing = choices.once(4);
-        for (FuzzNode testNode : fuzzCluster.testNodes()) {
-            if (!(oneIsMissing && testNode.id().value().equals("c"))) {
-                testNode.starts();
+        for (FuzzNode fuzzNode : fuzzCluster.fuzzNodes()) {
+            if (!(oneIsMissing && fuzzNode.id().value().equals("c"))) {
+                fuzzNode.starts();
             }
         }
         fuzzCluster.passes(Duration.ofMillis(choices.of(FIRST_MILLIS)));
         for (int step = 0; step < MAX_STEPS && !choices.isOver(); step++) {
             happens(choices, fuzzCluster, forger);
         }
-        fuzzCluster.testNodes().forEach(testNode -> testNode.isCutOff(false));
+        fuzzCluster.fuzzNodes().forEach(fuzzNode -> fuzzNode.isCutOff(false));
         fuzzCluster.passes(Duration.ofMillis(400));
-        fuzzCluster.testNodes().forEach(testNode -> testNode.restarts(false));
+        fuzzCluster.fuzzNodes().forEach(fuzzNode -> fuzzNode.restarts(false));
         fuzzCluster.passes(Duration.ofMillis(150));
     }
 
     private static void happens(Choices choices, FuzzCluster fuzzCluster, MessageForger forger) {
-        FuzzNode testNode = choices.of(fuzzCluster.testNodes());
+        FuzzNode fuzzNode = choices.of(fuzzCluster.fuzzNodes());
         switch (choices.below(16)) {
             case 0, 1, 2 -> fuzzCluster.passes(Duration.ofMillis(choices.of(PAUSE_MILLIS)));
-            case 3 -> testNode.restarts(choices.once(3));
-            case 4 -> testNode.isCutOff(!testNode.isCutOff());
-            case 5 -> testNode.scriptsFail(choices.once(2));
+            case 3 -> fuzzNode.restarts(choices.once(3));
+            case 4 -> fuzzNode.isCutOff(!fuzzNode.isCutOff());
+            case 5 -> fuzzNode.scriptsFail(choices.once(2));
             case 6 ->
-                    testNode.step(
+                    fuzzNode.step(
                             switch (choices.below(3)) {
                                 case 0 -> new Event.ClockJumped();
                                 case 1 ->
@@ -59,7 +59,7 @@ public final class NodeFuzz {
                             });
             default -> {
                 ServerId sender = new ServerId(choices.of(List.of("a", "b", "c", "d", "e")));
-                lie(testNode, forger.message(testNode, sender));
+                lie(fuzzNode, forger.message(fuzzNode, sender));
             }
         }
     }
@@ -68,14 +68,14 @@ public final class NodeFuzz {
      * Passes a message through bytes, as the network would. A message that cannot be decoded does
      * not arrive.
      */
-    private static void lie(FuzzNode testNode, Message message) {
+    private static void lie(FuzzNode fuzzNode, Message message) {
         Message read;
         try {
             read = Wire.decode(Wire.encode(message));
         } catch (WireException e) {
             return;
         }
-        testNode.received(read);
-        testNode.isLookedAt();
+        fuzzNode.received(read);
+        fuzzNode.isLookedAt();
     }
 }

@@ -1,7 +1,7 @@
 package flip.agent.fuzz;
 
 import flip.agent.cli.migrate.ImportFuzz;
-import flip.agent.control.OrderFuzz;
+import flip.agent.control.CommandFuzz;
 import flip.agent.disk.PromiseFuzz;
 import flip.agent.driver.DriverFuzz;
 import flip.agent.health.CheckFuzz;
@@ -28,7 +28,7 @@ enum Target {
     SEALED(SealedFuzz::fuzzerTestOneInput, 2_000, 1_500),
     PROMISE(PromiseFuzz::fuzzerTestOneInput, 20_000, 500),
     ADMIN(AdminFuzz::fuzzerTestOneInput, 1_000, 2_000),
-    ORDER(OrderFuzz::fuzzerTestOneInput, 150, 2_000),
+    ORDER(CommandFuzz::fuzzerTestOneInput, 150, 2_000),
     FILES(FilesFuzz::fuzzerTestOneInput, 300, 1_000),
     IMPORT(ImportFuzz::fuzzerTestOneInput, 2_000, 4_000),
     DRIVER(DriverFuzz::fuzzerTestOneInput, 1_000, 2_000),

@@ -21,7 +21,7 @@ public final class Checks {
     private final OneViewPerEpoch views = new OneViewPerEpoch(chosenViews);
     private List<Invariant> everywhere;
     private final QuorumAgreed quorum;
-    private final OrdersLast orders;
+    private final ConfirmedChangesSurvive orders;
     private long count;
 
     /** Creates all invariants, which compare what servers do with the truth. */
@@ -30,7 +30,7 @@ public final class Checks {
         noLoss = new NoLoss(truth, chosenViews);
         tables = new DocumentedTables(truth);
         quorum = new QuorumAgreed(truth, chosenViews);
-        orders = new OrdersLast(truth);
+        orders = new ConfirmedChangesSurvive(truth);
         everywhere =
                 List.of(
                         views,
@@ -139,7 +139,7 @@ public final class Checks {
     }
 
     /** The check of I14, which must know what each document was made from. */
-    public OrdersLast orders() {
+    public ConfirmedChangesSurvive orders() {
         return orders;
     }
 

@@ -141,13 +141,13 @@ class WillBesideScriptsTest {
      * The driver has given back what it had and another server has that; what the script raised is
      * still there, and nobody was told otherwise.
      */
-    private void awaitTaken(String stepObserver) {
+    private void awaitTaken(String witness) {
         fixture.awaitTable(Map.of(FIRST, "flip", SECOND, "flip1"));
-        for (String each : List.of("flip", stepObserver)) {
+        for (String each : List.of("flip", witness)) {
             fixture.awaitStatus(each, status -> status.stateOf("flip1").equals("down"));
         }
         List<String> said =
-                List.of("flip", stepObserver).stream()
+                List.of("flip", witness).stream()
                         .map(each -> fixture.agents().agent(each))
                         .flatMap(agent -> agent.lines().stream())
                         .toList();

@@ -62,7 +62,7 @@ final class HostCheck {
     }
 
     private List<Finding> programs() {
-        Finding resourceAgent =
+        Finding tool =
                 hasDriver
                         ? program(
                                 "nft",
@@ -88,7 +88,7 @@ final class HostCheck {
                                 ? "ip_driver does not start"
                                 : "addresses are announced late or not at all",
                         "perl-base"),
-                resourceAgent);
+                tool);
     }
 
     /**

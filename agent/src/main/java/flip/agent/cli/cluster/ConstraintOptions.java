@@ -1,4 +1,4 @@
-package flip.agent.cli.orders;
+package flip.agent.cli.cluster;
 
 import picocli.CommandLine.Option;
 

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Orders to three running nodes. The home of x is a, and that of y is b. */
-class OrdersTest {
+class ConstraintsTest {
     private static final Duration A_WHILE = Duration.ofSeconds(5);
     private static final List<String> IDS = List.of("a", "b", "c");
 

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletionException;
  * Fuzz test: each line is the body of an order. It is refused in words and changes nothing, or
  * makes a document that every server reads alike.
  */
-public final class OrderFuzz {
+public final class CommandFuzz {
     private static final int MAX_ORDERS = 12;
 
-    private OrderFuzz() {}
+    private CommandFuzz() {}
 
     /** Entry point of the fuzzer. */
     public static void fuzzerTestOneInput(byte[] input) {

@@ -20,7 +20,7 @@ import java.util.Set;
  * I14: a confirmed order is never lost. Its document was chosen, and is on the disks of a quorum.
  * Each later document was made from the one before it. No server acquires data against an order.
  */
-public final class OrdersLast implements Invariant {
+public final class ConfirmedChangesSurvive implements Invariant {
     private final GroundTruth truth;
 
     /** The document from which each one was made. */
@@ -33,7 +33,7 @@ public final class OrdersLast implements Invariant {
 
     private long confirmed;
 
-    OrdersLast(GroundTruth truth) {
+    ConfirmedChangesSurvive(GroundTruth truth) {
         this.truth = truth;
     }
 

@@ -5,6 +5,6 @@
  * config.json} and {@code script}.
  */
 @NullMarked
-package flip.agent.cli.orders;
+package flip.agent.cli.cluster;
 
 import org.jspecify.annotations.NullMarked;

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Orders that overlap, come twice, or meet an attacker. */
-class UnusualOrdersTest {
+class UnusualCommandsTest {
     private final InstantCluster cluster;
 
-    UnusualOrdersTest(@TempDir Path folder) {
+    UnusualCommandsTest(@TempDir Path folder) {
         cluster = new InstantCluster(folder);
     }
 

@@ -1,4 +1,4 @@
-package flip.agent.cli.orders;
+package flip.agent.cli.cluster;
 
 import flip.agent.cli.common.CliException;
 import java.util.List;
