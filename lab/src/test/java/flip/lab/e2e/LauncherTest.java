@@ -135,6 +135,11 @@ class LauncherTest {
         Files.writeString(folder.resolve("some.jar"), "newer");
         launch(LAUNCHER, environment);
         assertThat(folder.resolve("dumps")).content().hasLineCount(3);
+
+        Files.setLastModifiedTime(
+                folder.resolve("some.jar"), FileTime.fromMillis(0)); // A rollback.
+        launch(LAUNCHER, environment);
+        assertThat(folder.resolve("dumps")).content().hasLineCount(4);
     }
 
     /** Under {@code sudo -E}, the home is that of another user. */
