@@ -3,15 +3,19 @@ package flip.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import flip.lab.e2e.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shell scripts of the project, as text. */
 class ShellScriptsTest {
@@ -20,6 +24,16 @@ class ShellScriptsTest {
     @Test
     void scriptsAreFound() throws IOException {
         assertThat(scripts()).contains(ROOT.resolve("bin/flip"), ROOT.resolve("bin/test"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bench", "build", "fuzz", "install", "test"})
+    void helpSucceedsAndAWrongOptionFails(String name) {
+        String script = ROOT.resolve("bin").resolve(name).toString();
+
+        assertThat(Command.run(script, "--help")).containsIgnoringCase("usage: bin/" + name);
+        assertThat(Command.attempt("", Duration.ofMinutes(1), script, "--wrong").exitCode())
+                .isIn(2, 64);
     }
 
     @Test
