@@ -129,7 +129,7 @@ public final class InitCommand implements Callable<Integer> {
         }
         NewCluster cluster;
         try {
-            Files.delete(draft(target)); // Where nothing can be written, nothing is asked.
+            requireWritable(target); // Before any question is asked.
             cluster = cluster();
             Path draft = draft(target);
             Files.writeString(draft, cluster.toJson(SharedSecrets.random()));
@@ -151,6 +151,16 @@ public final class InitCommand implements Callable<Integer> {
                 .forEach(out::println);
         out.flush();
         return 0;
+    }
+
+    /** Tries to write beside the target, and leaves nothing behind. */
+    private static void requireWritable(Path target) throws IOException {
+        Path folder = FileAccess.folderOf(target);
+        boolean existed = Files.exists(folder);
+        Files.delete(draft(target));
+        if (!existed) {
+            Files.delete(folder);
+        }
     }
 
     /** A new file beside the target, which only its owner may read. */

@@ -71,6 +71,14 @@ class InitCommandTest {
     }
 
     @Test
+    void aRefusedClusterLeavesNoFolder() {
+        Ended ended = init("a=10.0.0.1" + REST + " -o " + folder.resolve("new/flip.json"));
+
+        assertThat(ended.code()).isNotZero();
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
     void theWholeConfigurationIsSafe() throws IOException {
         Ended ended = init(SERVERS + REST);
 
