@@ -13,6 +13,7 @@ import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Guarantees of a configuration, computed from its timings, in sentences.
@@ -130,9 +131,19 @@ public record Guarantees(ImmutableList<String> sentences) {
                                 ? "each voter keeps what it has"
                                 : "everything is released"),
                 cutOff + (driver ? byDriver : released(spec, clusterSpec)),
-                killed,
+                killed
+                        + (hasKernelLease(spec)
+                                ? ". In both cases the kernel lease keeps the old copy from answering"
+                                : ""),
                 "the owner's down script fails: never, no other server takes the datum. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");
+    }
+
+    /** Returns whether flip's own driver gives every address of a system a kernel lease. */
+    private static boolean hasKernelLease(SystemSpec spec) {
+        return spec.resourceAgent() instanceof ResourceAgent.Driver
+                && WatchedAddresses.isBuiltIn(spec)
+                && ResourceAgentReader.kernelLeases(spec).equals(Set.of(true));
     }
 
     /** When scripts release everything in time. They run side by side, up to a limit. */

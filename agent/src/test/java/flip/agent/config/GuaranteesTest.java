@@ -107,6 +107,15 @@ class GuaranteesTest {
     }
 
     @Test
+    void aKernelLeaseIsNamedOnlyIfAllAddressesHaveIt() {
+        String partly = Fixtures.text(Fixtures.resource("config/good/driver.json"));
+
+        assertThat(guarantees(partly)).noneMatch(it -> it.contains("kernel lease"));
+        assertThat(guarantees(partly.replace("false}", "true}")))
+                .anyMatch(it -> it.contains("kernel lease"));
+    }
+
+    @Test
     void aPluginCannotBeKilled() {
         String text =
                 Fixtures.text(Fixtures.resource("config/good/two-servers.json"))
