@@ -32,9 +32,8 @@
     <!-- 2.42.0 is the last Error Prone that runs on JDK 17; 0.12.15 is the NullAway that goes with it. -->
     <error.prone.version>2.42.0</error.prone.version>
     <nullaway.version>0.12.15</nullaway.version>
-    <error.prone.checks/>
     <!-- One argument of javac; the profile "fast" puts a harmless one in its place. -->
-    <error.prone.argument>-Xplugin:ErrorProne ${error.prone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
+    <error.prone.argument>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
     <surefire.forkedProcessTimeoutInSeconds>5400</surefire.forkedProcessTimeoutInSeconds>
 
     <!-- The JUnit tags of bin/test. The profiles "all" and "long" select the other tiers. -->
@@ -323,13 +322,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- For the five minutes of bin/test: Error Prone's other checks take most of the time of a compilation. -->
-      <id>nullaway-only</id>
-      <properties>
-        <error.prone.checks>-XepDisableAllChecks</error.prone.checks>
-      </properties>
-    </profile>
     <profile>
       <!-- bin/test with every end-to-end test and every control. -->
       <id>all</id>
