@@ -14,6 +14,8 @@
   <properties>
     <!-- These tests mostly wait for processes and sockets. -->
     <unit.forkCount>2C</unit.forkCount>
+    <!-- They provoke hundreds of errors in the log, which would hide a real failure. See target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencies>
