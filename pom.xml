@@ -42,7 +42,6 @@
     <unit.forkCount>1C</unit.forkCount>
     <!-- Most tests end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <unit.jit>${test.jit}</unit.jit>
     <test.options>-XX:+UseSerialGC -Xmx768m --enable-native-access=ALL-UNNAMED</test.options>
     <!-- The profile "coverage" fills this in. -->
     <jacoco.agent/>
@@ -313,7 +312,6 @@
             <id>default-test</id>
             <configuration>
               <forkCount>${unit.forkCount}</forkCount>
-              <argLine>@{jacoco.agent} ${unit.jit} ${test.options}</argLine>
             </configuration>
           </execution>
         </executions>
@@ -336,7 +334,7 @@
       <properties>
         <groups>long</groups>
         <excludedGroups>e2e</excludedGroups>
-        <unit.jit/>
+        <test.jit/>
       </properties>
     </profile>
     <profile>

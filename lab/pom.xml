@@ -98,13 +98,6 @@
 
   <profiles>
     <profile>
-      <id>all</id>
-      <properties>
-        <!-- Minutes of simulation need the optimizing compiler. -->
-        <unit.jit/>
-      </properties>
-    </profile>
-    <profile>
       <id>coverage</id>
       <build>
         <plugins>

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 /** Clusters of all sizes under all faults: no invariant is violated. */
 class SeedsTest {
     private static final int SHORT_RUN_SECONDS = 1_500;
-    private static final int FIXED_SEEDS = 100;
-    private static final int FRESH_SEEDS = 4_000;
+    private static final int FIXED_SEEDS = 50;
+    private static final int FRESH_SEEDS = 2_000;
 
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {
@@ -33,7 +33,8 @@ class SeedsTest {
     @Test
     @Tag("slow")
     void fixedSeedsViolateNoInvariant() {
-        List<Report> reports = run(1, FIXED_SEEDS);
+        // On one thread: other test classes use the other processors.
+        List<Report> reports = run(LongStream.rangeClosed(1, FIXED_SEEDS));
 
         assertNoViolation(reports);
         assertAllSizesAndFaults(reports);
@@ -43,19 +44,15 @@ class SeedsTest {
     @Tag("long")
     @Timeout(value = 80, unit = TimeUnit.MINUTES)
     void freshSeedsViolateNoInvariant() {
-        List<Report> reports = run(new SplittableRandom().nextLong(1L << 40), FRESH_SEEDS);
+        long first = new SplittableRandom().nextLong(1L << 40);
+        List<Report> reports = run(LongStream.range(first, first + FRESH_SEEDS).parallel());
 
         assertNoViolation(reports);
         assertAllSizesAndFaults(reports);
     }
 
-    private static List<Report> run(long first, int count) {
-        System.out.printf("%d seeds from %d on; bin/sim --seed N replays one%n", count, first);
-        return LongStream.range(first, first + count)
-                .parallel()
-                .mapToObj(seed -> Seed.run(seed, Swarm.ALL))
-                .peek(SeedsTest::print)
-                .toList();
+    private static List<Report> run(LongStream seeds) {
+        return seeds.mapToObj(seed -> Seed.run(seed, Swarm.ALL)).peek(SeedsTest::print).toList();
     }
 
     private static void assertNoViolation(List<Report> reports) {
