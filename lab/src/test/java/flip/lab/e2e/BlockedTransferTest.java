@@ -46,7 +46,8 @@ class BlockedTransferTest {
         fixture.host("flip2").boot();
         fixture.agents().start("flip2", "flip2", next);
 
-        fixture.awaitStatus("flip", status -> status.stateOf("flip1").equals("down"));
+        // It is out if its driver was faster than the vote, and sent the last will.
+        fixture.awaitStatus("flip", status -> status.stateOf("flip1").matches("down|out"));
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitAnswer(SECOND, "flip");
         fixture.assertNothingMovesFor(A_LONG_TIME);
