@@ -13,7 +13,7 @@
 
   <properties>
     <!-- End-to-end test classes that run at once. Two cores carry this many clusters. -->
-    <e2e.parallelism>3</e2e.parallelism>
+    <e2e.parallelism>2</e2e.parallelism>
   </properties>
 
   <dependencies>
