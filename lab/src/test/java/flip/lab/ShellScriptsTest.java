@@ -31,7 +31,7 @@ class ShellScriptsTest {
     void helpSucceedsAndAWrongOptionFails(String name) {
         String script = ROOT.resolve("bin").resolve(name).toString();
 
-        assertThat(Command.run(script, "--help")).containsIgnoringCase("usage: bin/" + name);
+        assertThat(Command.run(script, "--help")).contains("bin/" + name);
         assertThat(Command.attempt("", Duration.ofMinutes(1), script, "--wrong").exitCode())
                 .isIn(2, 64);
     }

@@ -122,7 +122,7 @@ class AnnounceTest {
         for (String address : EACH) {
             CommandResult ran = hosts.up(address, ON_V0);
 
-            // The burst takes three seconds, and Ran waits for the end of the output.
+            // The burst takes three seconds, and CommandResult waits for the end of the output.
             assertThat(ran.took()).isLessThan(Duration.ofSeconds(2));
         }
         assertThat(hosts.processes()).isPositive();
