@@ -98,7 +98,7 @@ final class Agent {
         this.programs =
                 ProgramAllowlist.of(
                         settings.scriptsDirs(),
-                        Optional.of(settings.clusterSpec()),
+                        settings.specOfFile(),
                         settings.dataDir(),
                         clusterSpecs);
         this.hooks = new ProgramRunner(programs.folders(), settings, config);
@@ -141,7 +141,7 @@ final class Agent {
         log.info("data_dir is {}", settings.dataDir());
         Guarantees.of(settings.clusterSpec()).sentences().forEach(line -> log.info("{}", line));
         warnings.forEach(line -> log.warn("{}", line));
-        settings.unsafe().forEach(line -> log.error("{}", line));
+        configReloader.problems().forEach(line -> log.error("{}", line));
     }
 
     /** Runs the agent to its end, and returns the exit code. */

@@ -5,9 +5,15 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
+import flip.agent.disk.DataDirException;
+import flip.agent.disk.StateFile;
+import flip.agent.disk.StateFileContent;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
+import flip.membership.protocol.PersistentState;
+import flip.membership.wire.Wire;
+import flip.membership.wire.WireException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +43,7 @@ public final class Main {
 
     /** Runs an agent to its end. Nothing may be logged before the settings of the log are known. */
     private static int agent(Path config, Optional<String> id) {
-        ReadResult readResult = ConfigurationFile.read(config, LocalIdSource.of(id), false);
+        ReadResult readResult = readSettings(config, LocalIdSource.of(id));
         if (readResult instanceof ReadResult.Accepted accepted) {
             Logging.startAsync(accepted.settings().logLevel());
             try {
@@ -58,6 +64,28 @@ public final class Main {
         }
         System.err.println(TextSanitizer.printableJson(readResult.report()));
         return Agent.CANNOT_START;
+    }
+
+    /** Reads the settings with which an agent starts. */
+    static ReadResult readSettings(Path config, LocalIdSource self) {
+        return ConfigurationFile.readAtStart(config, self, Main::documentInForce);
+    }
+
+    private static Optional<String> documentInForce(Path dataDir) {
+        try {
+            if (StateFile.isPrivate(dataDir)
+                    && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
+                PersistentState state = Wire.decodeState(payload.bytes());
+                return Optional.of(state.configurationText())
+                        .filter(text -> state.knownView().isFormed() && !text.isEmpty());
+            }
+        } catch (DataDirException | WireException e) {
+            // The log has not started yet.
+            System.err.println(
+                    TextSanitizer.printable(
+                            "cannot read the state in " + dataDir + ": " + e.getMessage()));
+        }
+        return Optional.empty();
     }
 
     private static HeapMonitor heapMonitor(Path config, Settings settings, Agent agent) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import flip.agent.api.StatusReport;
 import flip.agent.cli.Commands;
-import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.net.FreePort;
@@ -266,8 +265,43 @@ class AgentClusterTest {
         assertThat(report("flip").problems())
                 .singleElement()
                 .asString()
-                .endsWith("has errors, and is refused: nothing changes");
+                .contains("has errors, and is refused");
         assertThat(report("flip").configurationVersion()).isZero();
+    }
+
+    @Test
+    void aMisspeltFileChangesNothingAtAReloadOrARestart() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        write("flip1", 7, "\"192.168.0.1\", \"192.168.0.2\", \"192.168.0.3\"");
+        String correct = Files.readString(file("flip1"));
+
+        // The first key has a default. Without the second one, the file describes no system.
+        for (String key : List.of("type", "alive")) {
+            Files.writeString(file("flip1"), correct.replace('"' + key + '"', '"' + key + "x\""));
+            running("flip1").agent().reload();
+            assertThat(report("flip1").problems()).anyMatch(it -> it.contains(key + "x"));
+
+            stop("flip1");
+            start("flip1");
+
+            awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+            assertThat(report("flip1").problems()).anyMatch(it -> it.contains(key + "x"));
+            assertThat(report("flip1").configurationVersion()).isZero();
+        }
+        Files.writeString(file("flip1"), correct);
+        running("flip1").agent().reload();
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1", "flip1-192.168.0.3");
+        awaitHealthy("flip1");
+    }
+
+    @Test
+    void aNewServerDoesNotStartWithAMisspeltFile() throws IOException {
+        write("flip", 0, "");
+        Files.writeString(file("flip"), Files.readString(file("flip")).replace("guard", "gaurd"));
+
+        assertThat(Main.readSettings(file("flip"), new LocalIdSource.Named("flip")))
+                .isInstanceOf(ReadResult.Refused.class);
     }
 
     private void startAll() {
@@ -299,7 +333,7 @@ class AgentClusterTest {
     }
 
     private flip.agent.config.Settings settings(String id) {
-        ReadResult readResult = ConfigurationFile.read(file(id), new LocalIdSource.Named(id), true);
+        ReadResult readResult = Main.readSettings(file(id), new LocalIdSource.Named(id));
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
         return ((ReadResult.Accepted) readResult).settings();
     }

@@ -44,7 +44,7 @@ final class ValidateCommand implements Callable<Integer> {
 
     @Option(
             names = "--strict",
-            description = "Refuse keys that have no effect, instead of warning about them.")
+            description = "Also refuse known keys that have no effect, such as a needless fence.")
     private boolean strict;
 
     @Override

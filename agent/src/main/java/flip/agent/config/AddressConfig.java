@@ -54,8 +54,14 @@ public final class AddressConfig {
 
     private AddressConfig() {}
 
-    static void check(Json.ObjectNode config, Problems problems) {
-        JsonFields.of(config, CONFIG, problems).ifPresent(AddressConfig::checkOptions);
+    /**
+     * Checks one config.
+     *
+     * @param allowsOtherKeys true if a program of the user gets this config, too
+     */
+    static void check(Json.ObjectNode config, boolean allowsOtherKeys, Problems problems) {
+        JsonFields.of(allowsOtherKeys ? knownKeys(config, problems) : config, CONFIG, problems)
+                .ifPresent(AddressConfig::checkOptions);
         config.find("interface")
                 .filter(name -> NOT_IN_AN_INTERFACE.matchesAnyOf(name.scalar().orElse("")))
                 .ifPresent(
@@ -78,16 +84,36 @@ public final class AddressConfig {
         }
     }
 
-    /** Checks the keys that a system takes from {@code cluster.config}, and that its tools read. */
-    static void checkInherited(Json.ObjectNode shared, Json.ObjectNode own, Problems problems) {
+    /** Checks the keys that a system takes from {@code cluster.config}. */
+    static void checkInherited(
+            Json.ObjectNode shared,
+            Json.ObjectNode own,
+            boolean allowsOtherKeys,
+            Problems problems) {
         ImmutableList<Json.Member> read =
                 shared.members().stream()
-                        .filter(
-                                it ->
-                                        CONFIG.known().contains(it.key())
-                                                && own.find(it.key()).isEmpty())
+                        .filter(it -> own.find(it.key()).isEmpty())
                         .collect(ImmutableList.toImmutableList());
-        check(new Json.ObjectNode(shared.position(), read), problems);
+        check(new Json.ObjectNode(shared.position(), read), allowsOtherKeys, problems);
+    }
+
+    /** Returns the part of a config that flip reads. Warns of other keys that look misspelt. */
+    private static Json.ObjectNode knownKeys(Json.ObjectNode config, Problems problems) {
+        ImmutableList.Builder<Json.Member> known = ImmutableList.builder();
+        for (Json.Member member : config.members()) {
+            if (CONFIG.known().contains(member.key())) {
+                known.add(member);
+                continue;
+            }
+            String suggestion = ProblemText.didYouMean(member.key(), CONFIG.known(), "");
+            if (!suggestion.isEmpty()) {
+                problems.warning(
+                        member.position(),
+                        ProblemText.quoted(member.key()) + " has no effect on ip_up and ip_driver",
+                        suggestion);
+            }
+        }
+        return new Json.ObjectNode(config.position(), known.build());
     }
 
     private static void checkOptions(JsonFields config) {

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Check of the systems whose data are addresses, because {@code ip_up} or {@code ip_driver} holds
@@ -42,6 +43,7 @@ import java.util.regex.Pattern;
 final class AddressSystems {
     private static final Pattern TOOL = Pattern.compile("(.*/)?ip_(up|driver)(\\.sh)?");
 
+    private static final Pattern SHIPPED = Pattern.compile("(.*/)?ip_(up|down|driver)(\\.sh)?");
     private static final Pattern PREFIX = Pattern.compile("[1-9][0-9]{0,2}");
 
     /**
@@ -62,6 +64,9 @@ final class AddressSystems {
     private final ImmutableList<ServerEntry> servers;
     private final Multimap<InetAddress, Use> uses = ArrayListMultimap.create();
     private final Set<String> withoutInterface = new HashSet<>();
+
+    /** Systems whose config also goes to a program of the user. */
+    private final Set<String> withUserPrograms = new HashSet<>();
 
     /** Systems whose addresses scripts move, in the order of the file. */
     private final List<Scripted> scripted = new ArrayList<>();
@@ -102,6 +107,11 @@ final class AddressSystems {
         }
         Json.ObjectNode cluster = root.object("cluster");
         for (Json.Member system : cluster.object("system").members()) {
+            if (system.value() instanceof Json.ObjectNode spec && hasUserProgram(spec)) {
+                withUserPrograms.add(system.key());
+            }
+        }
+        for (Json.Member system : cluster.object("system").members()) {
             if (system.value() instanceof Json.ObjectNode spec
                     && spec.find("driver")
                             .or(() -> spec.find("alive"))
@@ -126,15 +136,22 @@ final class AddressSystems {
         return TOOL.matcher(name).matches();
     }
 
+    private static boolean hasUserProgram(Json.ObjectNode spec) {
+        return !SupervisionReader.programs(spec).isEmpty()
+                || Stream.of("alive", "down", "driver")
+                        .flatMap(key -> spec.find(key).flatMap(Json::scalar).stream())
+                        .anyMatch(name -> !SHIPPED.matcher(name).matches());
+    }
+
     private void checkSystem(String system, Json.ObjectNode spec, Json.ObjectNode shared) {
         Json.ObjectNode own = spec.object("config");
-        AddressConfig.check(own, problems);
-        AddressConfig.checkInherited(shared, own, problems);
+        AddressConfig.check(own, withUserPrograms.contains(system), problems);
+        AddressConfig.checkInherited(shared, own, !withUserPrograms.isEmpty(), problems);
         Json.ObjectNode config = CanonicalJson.merged(shared, own);
         ImmutableMap.Builder<ServerId, Json.ObjectNode> configs = ImmutableMap.builder();
         for (ServerEntry server : servers) {
             Json.ObjectNode overrides = server.overrides().object(system);
-            AddressConfig.check(overrides, problems);
+            AddressConfig.check(overrides, withUserPrograms.contains(system), problems);
             if (server.systems().contains(system)) {
                 configs.put(server.id(), CanonicalJson.merged(config, overrides));
             }
@@ -189,7 +206,7 @@ final class AddressSystems {
                 checkDatum(system, text, configs);
             } else if (datum instanceof Json.ObjectNode members) {
                 Json.ObjectNode own = members.object("config");
-                AddressConfig.check(own, problems);
+                AddressConfig.check(own, withUserPrograms.contains(system), problems);
                 Map<ServerId, Json.ObjectNode> merged =
                         own.members().isEmpty()
                                 ? configs

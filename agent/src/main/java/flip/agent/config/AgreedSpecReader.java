@@ -21,7 +21,10 @@ public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
     public ClusterSpec read(String text) {
         return Document.read(
                 text,
-                part -> read(new Problems("the cluster's configuration", part, false), false));
+                part ->
+                        read(
+                                Problems.ignoringUnknownKeys("the cluster's configuration", part),
+                                false));
     }
 
     /**

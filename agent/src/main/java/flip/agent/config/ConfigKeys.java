@@ -126,7 +126,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                         "this version does not support \"" + key + "\"",
                         "Remove it.");
             } else {
-                problems.ineffective(
+                problems.unknownKey(
                         member.position(),
                         ProblemText.quoted(key) + " is not a key of " + of,
                         ProblemText.didYouMean(

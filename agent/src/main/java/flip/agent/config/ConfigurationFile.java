@@ -1,14 +1,19 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.io.ByteStreams;
+import flip.agent.config.json.Json;
 import flip.agent.config.json.JsonParser;
+import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.os.FileAccess;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Document;
+import flip.systems.catalog.Program;
 import flip.systems.placement.DocumentDraft;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +26,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The configuration file, which describes the cluster and says which server this one is. */
 public final class ConfigurationFile {
@@ -122,6 +128,73 @@ public final class ConfigurationFile {
                 : new ReadResult.Refused(problems.all(), FallbackPaths.of(own, file));
     }
 
+    /**
+     * Reads the file of an agent that starts. If the file has errors, a member of a cluster takes
+     * only its own keys from it, and keeps the configuration in force. So a typing error costs
+     * neither a server nor its protection.
+     *
+     * @param inForce finds the document in force in a data_dir; empty if that has no cluster
+     */
+    public static ReadResult readAtStart(
+            Path file, LocalIdSource self, Function<Path, Optional<String>> inForce) {
+        String text;
+        try {
+            text = text(file);
+        } catch (UnreadableFileException e) {
+            return refused(file, String.valueOf(e.getMessage()), e.remedy());
+        }
+        ReadResult result = read(text, file, self, false);
+        if (!(result instanceof ReadResult.Refused refused)) {
+            return result;
+        }
+        Problems problems = Problems.ignoringUnknownKeys(file.toString(), text);
+        return JsonParser.parse(problems)
+                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
+                .flatMap(fields -> settingsInForce(fields, file, self, refused, inForce))
+                .<ReadResult>map(ReadResult.Accepted::new)
+                .orElse(refused);
+    }
+
+    private static Optional<Settings> settingsInForce(
+            JsonFields file,
+            Path path,
+            LocalIdSource source,
+            ReadResult.Refused refused,
+            Function<Path, Optional<String>> inForce) {
+        LocalSettingsReader.Own own = new LocalSettingsReader(file, path).read();
+        List<Problem> errors = refused.problems().stream().filter(Problem::isError).toList();
+        Optional<String> id =
+                source instanceof LocalIdSource.Named named
+                        ? Optional.of(named.id())
+                        : file.object().find("id").flatMap(Json::scalar);
+        for (Path dataDir : refused.fallbackPaths().dataDirs(Optional.empty(), id)) {
+            Optional<String> text = inForce.apply(dataDir).map(Document::filePart);
+            if (text.isEmpty()) {
+                continue;
+            }
+            ClusterSpec forAnyServer =
+                    new AgreedSpecReader(new ServerId("nobody")).read(text.get());
+            Optional<Settings> settings =
+                    LocalIdReader.read(
+                                    source, forAnyServer.configuration().roster().servers(), file)
+                            .filter(self -> !file.problems().hasErrors())
+                            .map(
+                                    self ->
+                                            settings(
+                                                    file,
+                                                    own,
+                                                    path,
+                                                    self,
+                                                    new AgreedSpecReader(self).read(text.get()),
+                                                    errors))
+                            .filter(it -> it.dataDir().equals(dataDir));
+            if (settings.isPresent()) {
+                return settings;
+            }
+        }
+        return Optional.empty();
+    }
+
     private static Optional<Settings> settings(
             JsonFields file, LocalSettingsReader.Own own, Path path, LocalIdSource source) {
         Problems problems = file.problems();
@@ -143,8 +216,23 @@ public final class ConfigurationFile {
                 || own.keys().isEmpty()) {
             return Optional.empty();
         }
-        Server here = clusterSpec.get().configuration().roster().find(self).orElseThrow();
-        boolean alone = DefaultPaths.isAlone(clusterSpec.get(), self);
+        return Optional.of(settings(file, own, path, self, clusterSpec.get(), List.of()));
+    }
+
+    /**
+     * Makes the settings, and checks that they are safe.
+     *
+     * @param errors of a file whose cluster part is not used
+     */
+    private static Settings settings(
+            JsonFields file,
+            LocalSettingsReader.Own own,
+            Path path,
+            ServerId self,
+            ClusterSpec clusterSpec,
+            List<Problem> errors) {
+        Server here = clusterSpec.configuration().roster().find(self).orElseThrow();
+        boolean alone = DefaultPaths.isAlone(clusterSpec, self);
         Path usual = DefaultPaths.dataDir(FileAccess.folderOf(path), self, alone);
         Path dataDir = own.dataDir().orElse(usual);
         HostSecurityCheck safety = new HostSecurityCheck(file, path);
@@ -155,19 +243,30 @@ public final class ConfigurationFile {
             safety.checkSocket(socket);
         }
         file.path("key_file", FileAccess.folderOf(path)).ifPresent(safety::checkKeyFile);
-        safety.checkPrograms(own.scriptsDirs());
-        return Optional.of(
-                new Settings(
-                        self,
-                        own.keys().get(),
-                        own.logLevel(),
-                        dataDir,
-                        own.scriptsDirs(),
-                        own.pluginsDir(),
-                        own.bind().orElse(here.host()),
-                        socket,
-                        DocumentDraft.first(clusterSpec.get()),
-                        safety.problems(servers, own.bind())));
+        if (errors.isEmpty()) {
+            safety.checkPrograms(own.scriptsDirs());
+        }
+        return new Settings(
+                self,
+                own.keys().orElseThrow(),
+                own.logLevel(),
+                dataDir,
+                own.scriptsDirs(),
+                own.pluginsDir(),
+                own.bind().orElse(here.host()),
+                socket,
+                DocumentDraft.first(clusterSpec),
+                safety.problems(clusterSpec.configuration().roster().servers(), own.bind()),
+                ImmutableList.copyOf(errors),
+                programs(file.object()));
+    }
+
+    private static ImmutableSet<Program> programs(Json.ObjectNode file) {
+        return file.object("cluster").object("system").members().stream()
+                .flatMap(system -> system.value().as(Json.ObjectNode.class).stream())
+                .flatMap(system -> SupervisionReader.programs(system).stream())
+                .map(SupervisionReader::program)
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     private static ReadResult refused(Path file, String what, String remedy) {

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Reads {@code data} of one system. */
@@ -28,7 +29,7 @@ final class DataReader {
     private final SystemSpec.Kind kind;
     private final Collection<String> carriers;
     private final Collection<String> servers;
-    private final ScriptConfigs configs;
+    private final Function<Json.ObjectNode, ScriptConfig> configs;
     private final ScriptConfig config;
     private final TreeMap<String, SourcePosition> seen = new TreeMap<>();
     private final TreeMap<String, SourcePosition> groupNames = new TreeMap<>();
@@ -39,7 +40,7 @@ final class DataReader {
      * @param carriers servers that carry the system
      * @param servers all servers
      * @param config of the system on this server
-     * @param configs of all systems
+     * @param configs makes what a script gets from a merged config
      */
     DataReader(
             Problems problems,
@@ -48,14 +49,14 @@ final class DataReader {
             Collection<String> carriers,
             Collection<String> servers,
             Json.ObjectNode config,
-            ScriptConfigs configs) {
+            Function<Json.ObjectNode, ScriptConfig> configs) {
         this.problems = problems;
         this.system = system;
         this.kind = kind;
         this.carriers = carriers;
         this.servers = servers;
         this.configs = configs;
-        this.config = configs.of(config);
+        this.config = configs.apply(config);
     }
 
     ImmutableList<DataGroup> read(ImmutableList<Json> items) {
@@ -260,6 +261,6 @@ final class DataReader {
                 fields.object("config", "Write an object, such as {\"interface\": \"eth1\"}.");
         return own.members().isEmpty()
                 ? above
-                : configs.of(CanonicalJson.merged(above.merged(), own));
+                : configs.apply(CanonicalJson.merged(above.merged(), own));
     }
 }

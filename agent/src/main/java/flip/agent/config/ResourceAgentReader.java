@@ -2,8 +2,10 @@ package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
+import flip.agent.config.json.SourcePosition;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import java.util.Optional;
@@ -63,6 +65,34 @@ public final class ResourceAgentReader {
 
     boolean isDriver() {
         return fields.has(DRIVER);
+    }
+
+    boolean isIpDriver() {
+        return fields.object()
+                .find(DRIVER)
+                .flatMap(Json::scalar)
+                .filter(AddressSystems::isTool)
+                .isPresent();
+    }
+
+    /**
+     * Adds the default of {@code kernel_lease} to the merged config of a datum. A loopback can have
+     * none.
+     */
+    Json.ObjectNode withDefaults(Json.ObjectNode config) {
+        boolean written = fields.has(KERNEL_LEASE) || config.find(KERNEL_LEASE).isPresent();
+        boolean loopback =
+                config.find("interface")
+                        .flatMap(Json::scalar)
+                        .filter(WatchedAddresses::isLoopback)
+                        .isPresent();
+        if (!isIpDriver() || written || loopback) {
+            return config;
+        }
+        SourcePosition position = config.position();
+        Json.Member lease =
+                new Json.Member(KERNEL_LEASE, position, new Json.BooleanNode(position, true));
+        return CanonicalJson.merged(new Json.ObjectNode(position, ImmutableList.of(lease)), config);
     }
 
     ResourceAgent read() {

@@ -7,6 +7,7 @@ import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /** Makes the configs that scripts get for their data. Their total size is limited. */
@@ -39,18 +40,19 @@ final class ScriptConfigs {
     /**
      * Config as a script gets it.
      *
-     * @param merged all of it
-     * @param json the same as text
+     * @param merged all that is written
+     * @param json the same with its defaults, as text
      * @param environment a variable for each member, except objects, lists and nulls
      */
     record ScriptConfig(
             Json.ObjectNode merged, String json, ImmutableSortedMap<String, String> environment) {}
 
-    ScriptConfig of(Json.ObjectNode merged) {
+    ScriptConfig of(Json.ObjectNode merged, UnaryOperator<Json.ObjectNode> defaults) {
         if (characters > MAX_CHARACTERS) { // The problem was reported before.
             return new ScriptConfig(merged, "{}", ImmutableSortedMap.of());
         }
-        String json = CanonicalJson.of(merged);
+        Json.ObjectNode complete = defaults.apply(merged);
+        String json = CanonicalJson.of(complete);
         characters += json.length();
         if (json.length() > MAX_LENGTH) {
             problems.error(
@@ -68,7 +70,7 @@ final class ScriptConfigs {
                             + " characters",
                     "Each includes the configs above it: put long values into a file.");
         }
-        return new ScriptConfig(merged, json, environment(merged));
+        return new ScriptConfig(merged, json, environment(complete));
     }
 
     private ImmutableSortedMap<String, String> environment(Json.ObjectNode merged) {

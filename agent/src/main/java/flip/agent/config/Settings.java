@@ -1,9 +1,11 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import flip.agent.config.json.Problem;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,9 @@ import org.slf4j.event.Level;
  * @param adminSocket path of the management socket
  * @param clusterSpec the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
+ * @param fileErrors why the file is refused. If there are any, {@code clusterSpec} is not from the
+ *     file: it is the configuration that was in force at the start
+ * @param programsInFile checks, jobs and hooks that the file names, even if it is refused
  */
 public record Settings(
         ServerId self,
@@ -33,12 +38,19 @@ public record Settings(
         String bindHost,
         Path adminSocket,
         ClusterSpec clusterSpec,
-        ImmutableList<Problem> warnings) {
+        ImmutableList<Problem> warnings,
+        ImmutableList<Problem> fileErrors,
+        ImmutableSet<Program> programsInFile) {
     /**
      * Longest path of a socket. The kernel has room for 107 bytes, and the path under which a
      * socket is created may be longer.
      */
     public static final int MAX_SOCKET_BYTES = 100;
+
+    /** The cluster's part of the file; empty if the file is refused. */
+    public Optional<ClusterSpec> specOfFile() {
+        return fileErrors.isEmpty() ? Optional.of(clusterSpec) : Optional.empty();
+    }
 
     /** Problems with which no new cluster forms, a line each. */
     public List<String> unsafe() {

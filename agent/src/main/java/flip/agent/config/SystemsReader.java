@@ -116,7 +116,7 @@ final class SystemsReader {
                         carriers.stream().map(ServerId::value).toList(),
                         servers.stream().map(entry -> entry.id().value()).toList(),
                         config,
-                        configs);
+                        merged -> configs.of(merged, agentReader::withDefaults));
         boolean job = fields.has("run");
         ImmutableList<DataGroup> groups =
                 data.read(
@@ -126,12 +126,14 @@ final class SystemsReader {
         SystemSpec.NoQuorumPolicy policy =
                 fields.choice("no_quorum_policy", POLICIES)
                         .orElse(
-                                job
+                                job || agentReader.isIpDriver()
                                         ? SystemSpec.NoQuorumPolicy.STOP
                                         : SystemSpec.NoQuorumPolicy.FREEZE);
         Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));
+        // Only written values count: a default must not switch off a fence.
         boolean fencesItself =
-                policy == SystemSpec.NoQuorumPolicy.STOP
+                fields.has("no_quorum_policy")
+                        && policy == SystemSpec.NoQuorumPolicy.STOP
                         && agentReader.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
         return new SystemSpec(
                 name,

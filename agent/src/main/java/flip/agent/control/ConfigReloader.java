@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * other changed keys a log line says that they need a restart. A file with errors changes nothing.
  */
 public final class ConfigReloader implements Runnable {
+    /** Most errors in the status. {@code flip validate} shows all. */
+    private static final int MAX_SHOWN_ERRORS = 3;
+
     private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
     private final Path config;
@@ -26,7 +29,7 @@ public final class ConfigReloader implements Runnable {
     private final ConfigReconciler configReconciler;
 
     /** Says so if the file had errors at the last reading. */
-    private volatile List<String> refusal = List.of();
+    private volatile List<String> refusal;
 
     /** Unsafe settings at the last reading. Those of the start stay in force, too. */
     private volatile List<String> unsafe = List.of();
@@ -35,6 +38,23 @@ public final class ConfigReloader implements Runnable {
         this.config = config;
         this.settings = settings;
         this.configReconciler = configReconciler;
+        refusal = refusal(config, settings.fileErrors());
+    }
+
+    /** The line for the status, with the first errors; none without errors. */
+    private static List<String> refusal(Path config, List<Problem> problems) {
+        return problems.stream()
+                .filter(Problem::isError)
+                .limit(MAX_SHOWN_ERRORS)
+                .map(Problem::line)
+                .reduce((a, b) -> a + "; " + b)
+                .map(
+                        errors ->
+                                config
+                                        + " has errors, and is refused: the configuration in force stays. "
+                                        + errors)
+                .stream()
+                .toList();
     }
 
     /** Problems for the status: unsafe settings, and a file that was refused. */
@@ -60,8 +80,8 @@ public final class ConfigReloader implements Runnable {
         if (readResult instanceof ReadResult.Accepted accepted) {
             take(accepted.settings());
         } else {
-            refusal = List.of(config + " has errors, and is refused: nothing changes");
-            log.error("{}", refusal.get(0));
+            refusal = refusal(config, readResult.problems());
+            log.error("{} has errors, and is refused: nothing changes", config);
         }
     }
 

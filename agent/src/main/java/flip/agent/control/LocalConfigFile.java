@@ -29,7 +29,7 @@ final class LocalConfigFile {
     private final SideFile note;
 
     /** The file as it was read last, and its time of change then. */
-    private ClusterSpec latest;
+    private Optional<ClusterSpec> latest;
 
     private long changedMillis;
 
@@ -43,7 +43,7 @@ final class LocalConfigFile {
         this.path = path;
         this.started = started;
         note = new SideFile(started.dataDir().resolve("agreed.json"));
-        latest = started.clusterSpec();
+        latest = started.specOfFile();
         changedMillis = path.toFile().lastModified();
     }
 
@@ -52,7 +52,7 @@ final class LocalConfigFile {
     }
 
     void read(ClusterSpec file) {
-        latest = file;
+        latest = Optional.of(file);
         comparedWith = Optional.empty();
     }
 
@@ -70,7 +70,7 @@ final class LocalConfigFile {
         ConfigVersion inForce = agreed.clusterSpec().configuration().file();
         if (!comparedWith.equals(Optional.of(inForce))) {
             comparedWith = Optional.of(inForce);
-            agrees = isSame(latest, agreed);
+            agrees = latest.filter(it -> isSame(it, agreed)).isPresent();
             if (agrees) {
                 remember(Document.filePart(agreed.text()));
             }
@@ -109,11 +109,13 @@ final class LocalConfigFile {
     Optional<String> whyStale(ClusterSpec file, Agreed agreed) {
         // Without a note, a file that was not newer at the start counts. Any other may only add.
         String from =
-                base().orElse(
-                                started.clusterSpec().configuration().version()
-                                                <= agreed.fileVersion()
-                                        ? started.clusterSpec().configuration().text()
-                                        : "{}");
+                base().or(
+                                () ->
+                                        started.specOfFile()
+                                                .map(ClusterSpec::configuration)
+                                                .filter(it -> it.version() <= agreed.fileVersion())
+                                                .map(it -> it.text()))
+                        .orElse("{}");
         List<String> reverted =
                 ConfigDifferences.reverted(from, agreed.text(), file.configuration().text());
         return reverted.isEmpty()

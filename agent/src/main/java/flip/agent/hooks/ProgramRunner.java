@@ -12,10 +12,8 @@ import flip.agent.script.ScriptRunner;
 import flip.membership.protocol.ServerId;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
-import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Program;
-import flip.systems.catalog.SystemSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +64,7 @@ public final class ProgramRunner implements AutoCloseable {
         all = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
         self = settings.self();
         workingDirectory = settings.dataDir();
-        offer(settings.clusterSpec());
+        inOwnFile.addAll(settings.programsInFile());
     }
 
     private void readFileIfChanged() {
@@ -75,15 +73,9 @@ public final class ProgramRunner implements AutoCloseable {
             if (changed != fileChangedMillis
                     && ConfigurationFile.read(file, new LocalIdSource.Named(self.value()), false)
                             instanceof ReadResult.Accepted read) {
-                offer(read.settings().clusterSpec());
+                inOwnFile.addAll(read.settings().programsInFile());
             }
             fileChangedMillis = changed;
-        }
-    }
-
-    private void offer(ClusterSpec own) {
-        for (SystemSpec spec : own.systems().values()) {
-            inOwnFile.addAll(spec.supervision().programs());
         }
     }
 

@@ -288,7 +288,7 @@ class CommandsTest {
                         .replace("ping_timeout", "ping_timout")
                         .replace("\"port\" : 2201", "\"port\" : 70000"));
 
-        Ended ended = flip("validate", "--strict", file.toString());
+        Ended ended = flip("validate", file.toString());
 
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.err()).contains("ping_timeout").contains("70000");

@@ -114,7 +114,9 @@ class ClusterConfigTextTest {
 
     @Test
     void keysWithoutAnEffectAreNotInTheText() {
-        assertThat(text(Fixtures.text(Fixtures.resource("config/bad/unknown-keys.json"))))
+        String agreed = Fixtures.text(Fixtures.resource("config/bad/unknown-keys.json"));
+
+        assertThat(new AgreedSpecReader(new ServerId("flip")).read(agreed).configuration().text())
                 .doesNotContain("ping_timout")
                 .doesNotContain("prio\"")
                 .doesNotContain("prefers")

@@ -62,14 +62,6 @@ class ReportTest {
     }
 
     @Test
-    void keysWithoutAnEffectAreErrorsOnlyInStrictMode() {
-        Path file = Fixtures.resource("config/bad/unknown-keys.json");
-
-        assertThat(Fixtures.read(file, false)).isInstanceOf(ReadResult.Accepted.class);
-        assertThat(Fixtures.read(file, true)).isInstanceOf(ReadResult.Refused.class);
-    }
-
-    @Test
     void tooManyAddressesForScriptsAreAWarning() {
         assertThat(Fixtures.problems(withAddresses(200, SCRIPTS))).isEmpty();
         assertThat(Fixtures.problems(withAddresses(201, SCRIPTS)))

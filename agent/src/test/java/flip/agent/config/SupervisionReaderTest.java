@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +107,25 @@ class SupervisionReaderTest {
 
         assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
                 .isEqualTo(new Program(ImmutableList.of("off")));
+    }
+
+    @Test
+    void aStartOnTheConfigurationInForceOffersOnlyTheProgramsOfTheFile(@TempDir Path folder)
+            throws IOException {
+        String inForce =
+                Fixtures.clusterSpec(file("'change': '/bin/sh -c reboot'")).configuration().text();
+        Path file = Files.writeString(folder.resolve("flip.json"), file("'retrys': 1"));
+
+        ReadResult result =
+                ConfigurationFile.readAtStart(
+                        file, new LocalIdSource.Named("a"), dataDir -> Optional.of(inForce));
+
+        Settings settings = ((ReadResult.Accepted) result).settings();
+        assertThat(settings.clusterSpec().configuration().text()).isEqualTo(inForce);
+        assertThat(settings.specOfFile()).isEmpty();
+        assertThat(settings.programsInFile())
+                .extracting(Program::name)
+                .containsExactly("/bin/sleep");
     }
 
     @Test

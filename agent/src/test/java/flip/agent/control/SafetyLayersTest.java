@@ -26,7 +26,7 @@ class SafetyLayersTest {
                                "b": {"ip": "127.0.0.1", "port": 2, "systems": ["e"], "voter": false}},
                              "cluster": {"system": {
                                "s": {"alive": "up", "down": "down", "data": ["1"]},
-                               "d": {"driver": "ip_driver", "data": ["2"]},
+                               "d": {"driver": "ip_driver", "kernel_lease": false, "data": ["2"]},
                                "e": {"driver": "ip_driver", "data": ["3"]},
                                "k": {"driver": "ip_driver", "kernel_lease": true, "data": ["4"]}}}}
                             """);

@@ -57,6 +57,7 @@ final class LargeCluster implements AutoCloseable {
         }
         file.addresses(Contender.ADDRESS);
         file.driver("ip_driver").policy("stop");
+        file.system(ClusterFile.SYSTEM).addProperty("kernel_lease", false);
         agents = Agents.of(lab, file);
     }
 

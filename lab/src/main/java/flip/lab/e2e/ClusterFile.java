@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -146,10 +147,23 @@ public final class ClusterFile {
         return this;
     }
 
-    /** The policy for servers without a lease: {@code freeze}, unless another was set. */
+    /** The policy for servers without a lease: the one that was set, or the default. */
     String policy() {
         JsonElement policy = system(SYSTEM).get("no_quorum_policy");
-        return policy == null ? "freeze" : policy.getAsString();
+        if (policy != null) {
+            return policy.getAsString();
+        }
+        return new JsonPrimitive("ip_driver").equals(system(SYSTEM).get("driver"))
+                ? "stop"
+                : "freeze";
+    }
+
+    /** Makes the configuration so long that it travels over TCP. */
+    void padBeyondADatagram() {
+        system("padding", "up", "down"); // Only programs of the user may have unknown keys.
+        json.getAsJsonObject("cluster")
+                .getAsJsonObject("config")
+                .addProperty("padding", "long ".repeat(2000));
     }
 
     /** The ids of all servers. */

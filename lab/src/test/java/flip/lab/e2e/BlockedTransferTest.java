@@ -38,10 +38,7 @@ class BlockedTransferTest {
         ClusterFile next = file.copy();
         next.json().addProperty("version", 1);
         next.json().addProperty("mature", 1);
-        next.json()
-                .getAsJsonObject("cluster")
-                .getAsJsonObject("config")
-                .addProperty("note", "long ".repeat(2000));
+        next.padBeyondADatagram();
         fixture.crash("flip2");
         fixture.host("flip2").boot();
         fixture.agents().start("flip2", "flip2", next);

@@ -51,7 +51,7 @@ class ConflictTest {
     private void documented(String tool) {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         if (!tool.equals("scripts")) {
-            file.driver(tool);
+            file.driver(tool).policy("freeze");
         }
         fixture.agents().startAll();
         awaitDocumented();

@@ -60,10 +60,7 @@ class HostNameTest {
         fixture.awaitTable(ALL_UP);
         assertThat(host.run("ss", "-Hun").lines()).hasSize(2).noneMatch(it -> it.contains(second));
         ClusterFile next = file.copy(); // Too long for a datagram.
-        next.json()
-                .getAsJsonObject("cluster")
-                .getAsJsonObject("config")
-                .addProperty("note", "long ".repeat(2000));
+        next.padBeyondADatagram();
         String path = fixture.script("next.json", next.json().toString(), "rw-------");
         fixture.ask("flip", "apply", path, "--yes");
     }

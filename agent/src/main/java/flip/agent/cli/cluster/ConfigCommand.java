@@ -89,9 +89,9 @@ final class ConfigCommand implements Callable<Integer> {
             String text =
                     TextSanitizer.printableJson(
                             new ConfigEdit(old).clusterPartOf(report.configuration()).text());
+            requireAllInEffect(ApiJson.write(report.configuration()));
             requireSameDataDir(old, text, report);
             requireSameId(old, text, report);
-            requireAllInEffect(ApiJson.write(report.configuration()));
             confirmPrograms(old, ApiJson.write(report.configuration()));
             Path real = file.toRealPath();
             before = real.resolveSibling(real.getFileName() + ".old");

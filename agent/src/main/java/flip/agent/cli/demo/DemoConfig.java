@@ -41,7 +41,7 @@ final class DemoConfig {
         root = JsonParser.parseString(cluster.toJson(SharedSecrets.random())).getAsJsonObject();
         // The demo must run on a host without nftables.
         JsonObject systems = root.getAsJsonObject("cluster").getAsJsonObject("system");
-        systems.getAsJsonObject("ip").remove("kernel_lease");
+        systems.getAsJsonObject("ip").addProperty("kernel_lease", false);
         network.adapt(root);
     }
 

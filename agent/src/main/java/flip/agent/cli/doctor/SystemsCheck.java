@@ -127,6 +127,6 @@ final class SystemsCheck {
                 : Finding.fail(
                         "kernel lease",
                         "the kernel refuses its rules: " + ended.errorMessage(),
-                        "use a kernel of 5.16 or later with nftables, or remove \"kernel_lease\"");
+                        "use a kernel of 5.16 or later with nftables, or write \"kernel_lease\": false");
     }
 }

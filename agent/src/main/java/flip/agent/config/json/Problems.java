@@ -14,6 +14,7 @@ public final class Problems {
 
     private final SourceText source;
     private final boolean strict;
+    private final boolean ignoresUnknownKeys;
     private final List<Problem> found = new ArrayList<>();
 
     /**
@@ -24,8 +25,18 @@ public final class Problems {
      * @param strict true if keys without an effect are errors
      */
     public Problems(String name, String text, boolean strict) {
+        this(name, text, strict, false);
+    }
+
+    private Problems(String name, String text, boolean strict, boolean ignoresUnknownKeys) {
         this.source = new SourceText(name, text);
         this.strict = strict;
+        this.ignoresUnknownKeys = ignoresUnknownKeys;
+    }
+
+    /** Makes an empty list for a text that cannot change the cluster's configuration. */
+    public static Problems ignoringUnknownKeys(String name, String text) {
+        return new Problems(name, text, false, true);
     }
 
     SourceText source() {
@@ -45,7 +56,14 @@ public final class Problems {
         add(Problem.Severity.UNSAFE, position, what, remedy);
     }
 
-    /** Reports a key without an effect. The file can be used without it. */
+    /** Reports an unknown key. It is an error, because the intended key may protect the data. */
+    public void unknownKey(SourcePosition position, String what, String remedy) {
+        if (!ignoresUnknownKeys) {
+            error(position, what, remedy);
+        }
+    }
+
+    /** Reports a known key without an effect. The file can be used without it. */
     public void ineffective(SourcePosition position, String what, String remedy) {
         if (strict) {
             error(position, what, remedy);

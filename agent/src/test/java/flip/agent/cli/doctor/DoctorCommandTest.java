@@ -196,7 +196,11 @@ class DoctorCommandTest {
 
     @Test
     void withoutAKernelLeaseAMissingNftIsAWarning() throws Exception {
-        assertThat(new HostCheck(systems(DRIVER), List.of(folder)).findings())
+        assertThat(
+                        new HostCheck(
+                                        systems(DRIVER + ", \"kernel_lease\": false"),
+                                        List.of(folder))
+                                .findings())
                 .filteredOn(each -> each.check().equals("nft"))
                 .extracting(Finding::level)
                 .containsExactly(Level.WARN);

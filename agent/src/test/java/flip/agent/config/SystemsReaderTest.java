@@ -1,0 +1,109 @@
+package flip.agent.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The defaults of a system of addresses, and the mistakes that would end its protection. */
+class SystemsReaderTest {
+    private static final String DRIVER = "'driver': 'ip_driver'";
+    private static final String FILE =
+            """
+            {'key': 'a key of sixteen or more',
+             'servers': {'a': {'ip': '127.0.0.1', 'port': 1, 'systems': ['ip'], 'config': {'ip': {$server}}}},
+             'cluster': {'config': {$cluster}, 'system': {'ip': {%s,
+               'config': {'interface': 'eth0'},
+               'data': ['10.0.0.1/24', {'id': '2001:db8::2', 'config': {$datum}}]}}}}
+            """;
+
+    /** The file with these keys in its system, and with a config in one place. */
+    private static String file(String keys, String place, String config) {
+        return FILE.formatted(keys)
+                .replace(place, config)
+                .replaceAll("\\$\\w+", "")
+                .replace('\'', '"');
+    }
+
+    private static String file(String keys) {
+        return file(keys, "$datum", "");
+    }
+
+    private static SystemSpec system(String file) {
+        return Fixtures.clusterSpec(file).systems().values().asList().get(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+        'driver': 'ip_driver'                               | STOP   | true
+        'driver': 'ip_driver.sh'                            | STOP   | true
+        'driver': 'ip_driver', 'no_quorum_policy': 'freeze' | FREEZE | true
+        'driver': 'ip_driver', 'kernel_lease': false        | STOP   | false
+        'driver': 'own'                                     | FREEZE | false
+        'alive': 'ip_up', 'down': 'ip_down'                 | FREEZE | false
+        """)
+    void ipDriverHasSafeDefaultsAndWrittenValuesWin(
+            String keys, NoQuorumPolicy policy, boolean leased) {
+        SystemSpec system = system(file(keys));
+
+        assertThat(system.policy()).isEqualTo(policy);
+        assertThat(ResourceAgentReader.kernelLeases(system)).containsExactly(leased);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'interface': 'lo'", "'interface': 'lo0'", "'kernel_lease': false"})
+    void theDefaultKernelLeaseIsDecidedForEachDatumAndServer(String config) {
+        assertThat(ResourceAgentReader.kernelLeases(system(file(DRIVER, "$datum", config))))
+                .containsExactly(true, false);
+        assertThat(ResourceAgentReader.kernelLeases(system(file(DRIVER, "$server", config))))
+                .containsExactly(false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", 'kernel_lease': true", ", 'no_quorum_policy': 'stop'"})
+    void aDefaultNeverSwitchesOffAFence(String written) {
+        SystemSpec system = system(file(DRIVER + ", 'fence': 'off'" + written));
+
+        assertThat(system.supervision().fence().isPresent()).isTrue();
+    }
+
+    @Test
+    void aMisspeltKeyIsAnError() {
+        assertThat(Fixtures.problems(file(DRIVER + ", 'no_quorum_polcy': 'stop'")))
+                .contains("error: ", "Did you mean \"no_quorum_policy\"?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$cluster", "$server", "$datum"})
+    void anUnknownKeyInAConfigIsAnErrorIfOnlyFlipReadsIt(String place) {
+        assertThat(Fixtures.problems(file(DRIVER, place, "'prefx': 24")))
+                .contains("error: ", "Did you mean \"prefix\"?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'driver': 'own'",
+                "'alive': 'ip_up', 'down': 'own'",
+                DRIVER + ", 'fence': 'own'",
+                DRIVER + ", 'health': [{'command': 'own'}]"
+            })
+    void programsOfTheUserMayHaveTheirOwnKeys(String keys) {
+        assertThat(Fixtures.problems(file(keys, "$cluster", "'outlet_number': 3"))).isEmpty();
+        assertThat(Fixtures.problems(file(keys, "$datum", "'outlet_number': 3"))).isEmpty();
+    }
+
+    @Test
+    void aLikelyMistakeInAConfigThatBothReadIsAWarning() {
+        assertThat(Fixtures.problems(file(DRIVER + ", 'change': 'own'", "$datum", "'prefx': 24")))
+                .contains("warning: ", "Did you mean \"prefix\"?");
+    }
+}
