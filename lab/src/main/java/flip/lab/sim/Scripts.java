@@ -58,6 +58,9 @@ final class Scripts {
     /** For each thing whose last {@code down} failed: the time of the first failure in a row. */
     private final TreeMap<DatumName, Long> failingSince = new TreeMap<>();
 
+    /** Data whose {@code down} always fails, and whether it hangs first. */
+    private final TreeMap<DatumName, Boolean> broken = new TreeMap<>();
+
     private ScriptBehavior scriptBehavior;
     private int boot;
     private long count;
@@ -82,6 +85,11 @@ final class Scripts {
 
     void scriptBehavior(ScriptBehavior now) {
         scriptBehavior = now;
+    }
+
+    /** Lets each {@code down} of a datum fail from now on: at once, or at its timeout. */
+    void breakDown(DatumName datum, boolean hangs) {
+        broken.put(datum, hangs);
     }
 
     /** Starts a run. */
@@ -116,6 +124,10 @@ final class Scripts {
         }
         if (takes >= limit || random.nextDouble() < scriptBehavior.hangs()) {
             takes = limit;
+            end = End.FAILURE;
+        }
+        if (!alive && broken.containsKey(datum)) {
+            takes = broken.get(datum) ? limit : takes;
             end = End.FAILURE;
         }
         long at = simulation.nowNanos() + takes;

@@ -55,6 +55,7 @@ final class Trial {
         try {
             tellPlan();
             phases();
+            new DegradedPhase(cluster).run(simulation.random("degraded"));
         } catch (Violation found) {
             violation = Optional.of(found);
             simulation
