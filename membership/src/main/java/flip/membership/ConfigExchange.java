@@ -25,10 +25,11 @@ final class ConfigExchange {
     /** Candidacies that a proposal may take. The first may be lost to a rival. */
     private static final int MAX_ATTEMPTS = 3;
 
-    private record Proposal(ClusterConfig configuration, long base, Moment until) {}
+    private record Proposal(ClusterConfig configuration, long base, Moment startedAt) {}
 
     private final LocalServer self;
     private final Prober prober;
+    private Moment candidateSince = Moment.NEVER;
     private Optional<Proposal> pending = Optional.empty();
 
     ConfigExchange(LocalServer self, Prober prober) {
@@ -36,8 +37,9 @@ final class ConfigExchange {
         this.prober = prober;
     }
 
-    private Duration candidacy() {
-        return Comparators.max(MIN_CANDIDACY, self.timing().longestBinding());
+    private Duration candidacy(Moment now) {
+        return Comparators.max(MIN_CANDIDACY, self.timing().longestBinding())
+                .plus(self.diskAllowance(now));
     }
 
     /** Reason why a configuration is refused at once; empty when it would be proposed. */
@@ -97,13 +99,16 @@ final class ConfigExchange {
         } else if (base != self.knownView().configVersion().version() || next.version() <= base) {
             report(next, Outcome.OVERTAKEN, "", effects);
         } else {
-            Moment until = now.plus(candidacy().multipliedBy(MAX_ATTEMPTS));
-            pending = Optional.of(new Proposal(next, base, until));
+            pending = Optional.of(new Proposal(next, base, now));
         }
     }
 
     /** Offers the proposal for the known view, or ends it. It is called after every event. */
     void update(Moment now, Effects effects) {
+        if (self.knownConfigs().candidate(now).isPresent()) {
+            // The writes for this very candidate may be the first slow ones.
+            self.knownConfigs().setCandidateUntil(candidateSince.plus(candidacy(now)));
+        }
         if (pending.isEmpty()) {
             return;
         }
@@ -118,7 +123,8 @@ final class ConfigExchange {
             end(Outcome.UNKNOWN, "later changes have come into force meanwhile", effects);
         } else if (!chosen && inForce.version() != proposal.base()) {
             end(Outcome.OVERTAKEN, "", effects);
-        } else if (!now.isBefore(proposal.until())) {
+        } else if (!now.isBefore(
+                proposal.startedAt().plus(candidacy(now).multipliedBy(MAX_ATTEMPTS)))) {
             end(Outcome.UNKNOWN, "no quorum has confirmed it in time", effects);
         } else if (self.reachesQuorum(now)
                 && self.knownConfigs().wants(now, next.configVersion(), known)) {
@@ -154,7 +160,8 @@ final class ConfigExchange {
     }
 
     private void takeCandidate(Moment now, ClusterConfig candidate, Effects effects) {
-        self.knownConfigs().takeCandidate(candidate, self.knownView(), now.plus(candidacy()));
+        self.knownConfigs().takeCandidate(candidate, self.knownView(), now.plus(candidacy(now)));
+        candidateSince = now;
         taken(now, effects);
     }
 

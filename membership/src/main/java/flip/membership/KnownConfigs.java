@@ -227,6 +227,11 @@ final class KnownConfigs {
         isPinned = false;
     }
 
+    /** Sets another end of the time in which the candidate gets votes. */
+    void setCandidateUntil(Moment until) {
+        candidateUntil = until;
+    }
+
     /** Notes a vote for the candidate. */
     void pin() {
         isPinned = true;

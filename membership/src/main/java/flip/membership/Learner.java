@@ -91,7 +91,7 @@ final class Learner {
             local.leaseHolder().generationEnds(known, local.incarnation());
             self.stateTracker().entered(view);
             votePolicy.generationEntered(now);
-            proposer.reset();
+            proposer.generationEntered();
         } else {
             self.stateTracker().learned(view);
             proposer.learned();
@@ -137,7 +137,7 @@ final class Learner {
         ServerState serverState = view.serverStates().get(self.id());
         self.stateTracker().entered(view);
         votePolicy.generationEntered(now);
-        proposer.reset();
+        proposer.generationEntered();
         viewLearned(view);
         if (serverState == null) {
             effects.warn(

@@ -58,6 +58,8 @@ final class LocalProblems {
         }
         if (now.since(writtenAt).compareTo(TRIAL_PERIOD) >= 0) {
             problems.add(Header.Problem.DISK);
+        } else if (self.writeLatency().isSlow()) {
+            problems.add(Header.Problem.SLOW_DISK);
         }
         others = problems.build();
         tryDisk(now);

@@ -31,6 +31,7 @@ import java.util.random.RandomGenerator;
  * @param sequenceNumbers numbers of the messages that this process sent
  * @param proposedDowns incarnations whose end this voter was asked to accept
  * @param exclusionRequests groups that servers ask not to be given
+ * @param writeLatency time that the own disk needs
  */
 record LocalServer(
         ServerId id,
@@ -41,7 +42,11 @@ record LocalServer(
         KnownConfigs knownConfigs,
         SequenceNumbers sequenceNumbers,
         ProposedDowns proposedDowns,
-        ExclusionRequests exclusionRequests) {
+        ExclusionRequests exclusionRequests,
+        WriteLatency writeLatency) {
+
+    /** A round has three writes in a row, and each may wait for one that is under way. */
+    private static final int WRITES_PER_ROUND = 6;
 
     View knownView() {
         return stateTracker.knownView();
@@ -238,6 +243,24 @@ record LocalServer(
             }
         }
         return longest;
+    }
+
+    /**
+     * Time that the disks of the reached voters may add to a round. Timeouts that only serve
+     * progress include it: a retry would need the same writes again. Leases and R20 never do.
+     */
+    Duration diskAllowance(Moment now) {
+        return (knownView().isFormed() ? knownView().voters() : founders())
+                .stream()
+                        .filter(voter -> isAwaited(now, voter))
+                        .map(
+                                voter ->
+                                        voter.equals(id)
+                                                ? writeLatency.estimate(now)
+                                                : members.current(voter).writeLatency())
+                        .filter(latency -> latency.compareTo(WriteLatency.HUNG) < 0)
+                        .reduce(Duration.ZERO, Comparators::max)
+                        .multipliedBy(WRITES_PER_ROUND);
     }
 
     /** State of this server in the view, if the view has its present identity. */

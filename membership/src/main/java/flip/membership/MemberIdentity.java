@@ -32,6 +32,7 @@ final class MemberIdentity {
     private Header.Wants wants = Header.Wants.OUT;
     private boolean leased;
     private ImmutableSet<Header.Problem> problems = ImmutableSet.of();
+    private Duration writeLatency = Duration.ZERO;
     private boolean silentSinceLastWill;
     private Moment reachedAt = Moment.NEVER;
     private Moment activeReachedAt = Moment.NEVER;
@@ -123,6 +124,7 @@ final class MemberIdentity {
         wants = header.wants();
         leased = header.leased();
         problems = header.problems();
+        writeLatency = header.writeLatency();
         silentSinceLastWill = isLastWill;
     }
 
@@ -181,6 +183,10 @@ final class MemberIdentity {
 
     Header.Wants wants() {
         return wants;
+    }
+
+    Duration writeLatency() {
+        return writeLatency;
     }
 
     boolean isLeased() {

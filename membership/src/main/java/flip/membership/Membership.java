@@ -74,7 +74,8 @@ public final class Membership {
                         new KnownConfigs(reader, file, persistentState),
                         new SequenceNumbers(stateTracker),
                         new ProposedDowns(rules),
-                        new ExclusionRequests());
+                        new ExclusionRequests(),
+                        new WriteLatency());
         startedAt = now;
         joinStatus = new JoinStatus(self, now);
         wakeAt = now;
@@ -157,6 +158,7 @@ public final class Membership {
     public List<Effect> persisted(Moment now, long number) {
         Effects effects = begin(now);
         self.stateTracker().persisted(number);
+        self.writeLatency().persisted(now, number);
         View durable = self.stateTracker().durable().knownView();
         if (!durable.equals(installed)) {
             installed = durable;
@@ -361,7 +363,13 @@ public final class Membership {
         }
         messageBuilder.reserve();
         wakeAt = nextWake(now);
-        return effects.complete();
+        List<Effect> all = effects.complete();
+        for (Effect effect : all) {
+            if (effect instanceof Effect.Persist persist) {
+                self.writeLatency().submitted(now, persist.number());
+            }
+        }
+        return all;
     }
 
     private Moment nextWake(Moment now) {

@@ -7,6 +7,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import java.time.Duration;
 
 /** Adds the header to each message, at the moment of its real sending. */
 final class MessageBuilder {
@@ -59,7 +60,8 @@ final class MessageBuilder {
                         self.knownConfigs().toOffer(now, durable),
                         local.wants(),
                         active && now.isBefore(local.leaseUntil()),
-                        problems.latest()),
+                        problems.latest(),
+                        self.writeLatency().estimate(now)),
                 body);
     }
 
@@ -84,7 +86,8 @@ final class MessageBuilder {
                         present.configVersion(),
                         Header.Wants.OUT,
                         false,
-                        ImmutableSet.of()),
+                        ImmutableSet.of(),
+                        Duration.ZERO),
                 will);
     }
 

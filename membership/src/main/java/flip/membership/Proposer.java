@@ -40,6 +40,15 @@ final class Proposer {
     private Moment wakeAt = Moment.FOREVER;
     private Ballot highestSeen = Ballot.ZERO;
 
+    /** Highest ballot that this voter has seen. */
+    private Ballot rival = Ballot.ZERO;
+
+    /**
+     * Start of its round; {@link Moment#NEVER} if the round is this voter's own, or a view has
+     * ended it.
+     */
+    private Moment rivalSince = Moment.NEVER;
+
     private Round round = new Round(0, 0, Ballot.ZERO);
     private ImmutableSortedSet<ServerId> voters = ImmutableSortedSet.of();
     private int quorum;
@@ -72,8 +81,15 @@ final class Proposer {
         return phase == Phase.PREPARING ? Moment.earlier(wakeAt, nextLocalAgreementAt) : wakeAt;
     }
 
-    /** Drops everything, because the generation or the cluster has changed. */
-    void reset() {
+    /** Drops everything, because the generation or the cluster has changed. Ballots begin again. */
+    void generationEntered() {
+        highestSeen = Ballot.ZERO;
+        rival = Ballot.ZERO;
+        rivalSince = Moment.NEVER;
+        reset();
+    }
+
+    private void reset() {
         phase = Phase.IDLE;
         dueSince = Optional.empty();
         proposalBackoff.forget();
@@ -82,6 +98,7 @@ final class Proposer {
 
     /** Notes that a newer view is known. It ends a round that is about the same epoch. */
     void learned() {
+        rivalSince = Moment.NEVER;
         proposalBackoff.forget();
         if (phase == Phase.ACCEPTING && self.knownView().epoch() >= proposed.epoch()) {
             reset();
@@ -90,9 +107,10 @@ final class Proposer {
 
     /** Begins a round when one is due, and keeps the present one going. */
     void advance(Moment now, Effects effects) {
+        detectRival(now);
         if (phase == Phase.IDLE) {
             consider(now, effects);
-        } else if (tooLong(now)) {
+        } else if (isTimedOut(now)) {
             failed(now, phase == Phase.PREPARING && isPromised());
         } else {
             if (phase == Phase.PREPARING) {
@@ -162,11 +180,35 @@ final class Proposer {
             Duration turn = proposalBackoff.step().multipliedBy(rank);
             notBefore = rank == 0 ? now : now.plus(turn).plus(proposalBackoff.jitter());
         }
-        if (now.isBefore(notBefore)) {
-            wakeAt = Moment.earlier(wakeAt, notBefore);
+        Moment beginAt = Moment.later(notBefore, rivalEndsAt(now));
+        if (now.isBefore(beginAt)) {
+            wakeAt = Moment.earlier(wakeAt, beginAt);
             return;
         }
         begin(now, agreed, effects);
+    }
+
+    /**
+     * Moment until which the round of another proposer may need. A higher ballot would undo its
+     * writes, and on slow disks two proposers would take turns at that for ever. Later rounds of
+     * rivals do not prolong the wait.
+     */
+    private Moment rivalEndsAt(Moment now) {
+        if (rivalSince.equals(Moment.NEVER)
+                || !self.isAwaited(now, new ServerId(rival.proposer()))) {
+            return Moment.NEVER;
+        }
+        return Moment.earlier(rivalSince, notBefore)
+                .plus(self.roundTripBound().multipliedBy(2))
+                .plus(self.diskAllowance(now));
+    }
+
+    private void detectRival(Moment now) {
+        Ballot highest = Comparators.max(highestSeen, self.stateTracker().current().promised());
+        if (highest.compareTo(rival) > 0 && !highest.proposer().isEmpty()) {
+            rival = highest;
+            rivalSince = highest.proposer().equals(self.id().value()) ? Moment.NEVER : now;
+        }
     }
 
     /**
@@ -304,11 +346,18 @@ final class Proposer {
     /** Asks voters that said "not yet" again, as soon as a quorum may agree. */
     private void askWhenRipe(Moment now) {
         Optional<Moment> ripe = replies.quorumPossibleAt(quorum);
-        if (ripe.isEmpty()) {
+        // The deciding vote may still wait for a disk.
+        boolean isVotePending =
+                !allAnswered(now)
+                        && now.isBefore(
+                                startedAt
+                                        .plus(self.roundTripBound())
+                                        .plus(self.diskAllowance(now)));
+        if (ripe.isEmpty() && !isVotePending) {
             failed(now, true);
             return;
         }
-        if (ripe.get().isAfter(askedAt)) {
+        if (ripe.isPresent() && ripe.get().isAfter(askedAt)) {
             // A voter that has replied has nothing new to say before that. The others are asked as
             // usual.
             Moment due = Moment.later(ripe.get(), askedAt.plus(MIN_RETRY_DELAY));
@@ -379,9 +428,9 @@ final class Proposer {
         wakeAt = againAt;
     }
 
-    private boolean tooLong(Moment now) {
+    private boolean isTimedOut(Moment now) {
         Duration limit = isPromised() ? self.longestBinding().multipliedBy(2) : self.pingTimeout();
-        return now.since(startedAt).compareTo(limit) > 0;
+        return now.isAfter(startedAt.plus(limit).plus(self.diskAllowance(now)));
     }
 
     private void failed(Moment now, boolean inVain) {

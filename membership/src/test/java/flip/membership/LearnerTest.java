@@ -46,7 +46,8 @@ final class LearnerTest {
                 new KnownConfigs(text -> file, file, persistentState),
                 new SequenceNumbers(stateTracker),
                 new ProposedDowns(Rules.ALL),
-                new ExclusionRequests());
+                new ExclusionRequests(),
+                new WriteLatency());
     }
 
     private static Learner register(LocalServer self) {

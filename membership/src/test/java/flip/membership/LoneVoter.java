@@ -211,7 +211,8 @@ final class LoneVoter {
                 file.configVersion(),
                 Header.Wants.UP,
                 true,
-                ImmutableSet.of());
+                ImmutableSet.of(),
+                Duration.ZERO);
     }
 
     /** Carries out the effects. Writes and messages to itself take no time. */

@@ -30,7 +30,8 @@ class MemberIdentityTest {
                 new ConfigVersion(1, 1),
                 Header.Wants.OUT,
                 false,
-                ImmutableSet.of());
+                ImmutableSet.of(),
+                Duration.ZERO);
     }
 
     @Test

@@ -69,7 +69,8 @@ class LastWillTrackerTest {
                         new ConfigVersion(1, 1),
                         Header.Wants.OUT,
                         false,
-                        ImmutableSet.of());
+                        ImmutableSet.of(),
+                        Duration.ZERO);
         return new Message(header, new Message.LastWill());
     }
 

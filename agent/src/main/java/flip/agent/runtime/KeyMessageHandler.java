@@ -6,6 +6,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
+import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -49,7 +50,8 @@ record KeyMessageHandler(
                         new ConfigVersion(0, 0),
                         Header.Wants.OUT,
                         false,
-                        ImmutableSet.of());
+                        ImmutableSet.of(),
+                        Duration.ZERO);
         network.accept(to, new Message(header, body));
     }
 }

@@ -82,7 +82,8 @@ final class MessageForger {
                 choices.once(2),
                 choices.once(2)
                         ? ImmutableSet.of()
-                        : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))));
+                        : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))),
+                Duration.ZERO);
     }
 
     private static View view(FuzzNode of) {

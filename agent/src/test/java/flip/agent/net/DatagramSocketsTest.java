@@ -109,7 +109,8 @@ class DatagramSocketsTest {
                         new ConfigVersion(most, most),
                         Header.Wants.UP,
                         true,
-                        ImmutableSet.copyOf(Header.Problem.values()));
+                        ImmutableSet.copyOf(Header.Problem.values()),
+                        Duration.ZERO);
         Message.Ack ack = new Message.Ack(most, new LeaseGrant(most, most, Duration.ofHours(1)));
 
         byte[] payload = Wire.encode(new Message(header, ack));

@@ -11,6 +11,7 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +48,8 @@ class UnlistedAddressesTest {
                         new ConfigVersion(1, 1),
                         Header.Wants.UP,
                         false,
-                        ImmutableSet.of());
+                        ImmutableSet.of(),
+                        Duration.ZERO);
         return new Message(header, body);
     }
 

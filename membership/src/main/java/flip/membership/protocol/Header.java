@@ -1,6 +1,7 @@
 package flip.membership.protocol;
 
 import com.google.common.collect.ImmutableSet;
+import java.time.Duration;
 
 /**
  * Part that every message has: who sends it, and what the sender knows.
@@ -22,6 +23,7 @@ import com.google.common.collect.ImmutableSet;
  * @param wants whether the sender wants to be up or out
  * @param leased whether the sender holds a valid lease
  * @param problems problems of the sender that the status of every server shows
+ * @param writeLatency time that the disk of the sender needs for a write
  */
 public record Header(
         ServerId sender,
@@ -36,7 +38,8 @@ public record Header(
         ConfigVersion configVersion,
         Wants wants,
         boolean leased,
-        ImmutableSet<Problem> problems) {
+        ImmutableSet<Problem> problems,
+        Duration writeLatency) {
     /** Problem of a server. A later version may know more of them. */
     public enum Problem {
         /** The server lacks data that the plan gives it. */
@@ -46,7 +49,9 @@ public record Header(
         /** Its configuration file is not what is in force. */
         OTHER_FILE,
         /** Its disk takes no writes, so its vote is missing. */
-        DISK
+        DISK,
+        /** Its disk is slow, so agreements that need its vote take longer. */
+        SLOW_DISK
     }
 
     /** State in which a server asks the quorum to have it. */

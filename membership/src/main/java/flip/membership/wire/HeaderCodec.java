@@ -28,6 +28,7 @@ final class HeaderCodec {
         out.number(header.epoch());
         out.signed(header.settled());
         ViewCodec.writeConfigVersion(out, header.configVersion());
+        out.duration(header.writeLatency());
         message.part(out);
     }
 
@@ -47,7 +48,8 @@ final class HeaderCodec {
                 ViewCodec.readConfigVersion(in),
                 (marks & WANTS_OUT) != 0 ? Header.Wants.OUT : Header.Wants.UP,
                 (marks & LEASED) != 0,
-                problems(marks));
+                problems(marks),
+                in.duration("the latency of a write"));
     }
 
     private static int marks(ImmutableSet<Header.Problem> problems) {
@@ -73,6 +75,7 @@ final class HeaderCodec {
             case DETOUR -> 8;
             case OTHER_FILE -> 16;
             case DISK -> 32;
+            case SLOW_DISK -> 64;
         };
     }
 }

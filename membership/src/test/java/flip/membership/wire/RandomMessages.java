@@ -208,7 +208,8 @@ final class RandomMessages {
                 random.nextBoolean(),
                 Arrays.stream(Header.Problem.values())
                         .filter(problem -> random.nextBoolean())
-                        .collect(Sets.toImmutableEnumSet()));
+                        .collect(Sets.toImmutableEnumSet()),
+                Duration.ZERO);
     }
 
     private ServerState serverState() {

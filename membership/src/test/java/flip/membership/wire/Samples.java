@@ -52,7 +52,8 @@ public final class Samples {
                 new ConfigVersion(0, 0x7fffffffffffffffL),
                 Header.Wants.UP,
                 true,
-                ImmutableSet.of());
+                ImmutableSet.of(),
+                Duration.ZERO);
     }
 
     /** Message with the longest numbers. */
@@ -70,7 +71,8 @@ public final class Samples {
                 new ConfigVersion(Message.MAX_NUMBER, -1),
                 Header.Wants.OUT,
                 true,
-                ImmutableSet.of());
+                ImmutableSet.of(),
+                Duration.ZERO);
     }
 
     public static View view() {

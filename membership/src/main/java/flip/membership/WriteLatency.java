@@ -1,0 +1,52 @@
+package flip.membership;
+
+import com.google.common.collect.Comparators;
+import flip.membership.protocol.Moment;
+import java.time.Duration;
+import java.util.ArrayDeque;
+
+/**
+ * Measures how long this server waits for its disk: from a change of the state until it is durable.
+ */
+final class WriteLatency {
+    /** Highest estimate. Such a disk counts as hung, and nobody waits for its vote. */
+    static final Duration HUNG = Duration.ofSeconds(20);
+
+    /** Latency from which a disk counts as slow. A failover needs several writes in a row. */
+    private static final Duration SLOW = Duration.ofMillis(500);
+
+    private record Write(long number, Moment submittedAt) {}
+
+    private final ArrayDeque<Write> pending = new ArrayDeque<>();
+    private Duration last = Duration.ZERO;
+    private Duration previous = Duration.ZERO;
+
+    void submitted(Moment now, long number) {
+        pending.add(new Write(number, now));
+    }
+
+    /** Notes that all writes up to that number are durable. */
+    void persisted(Moment now, long number) {
+        Duration took = oldestPending(now);
+        if (pending.removeIf(write -> write.number() <= number)) {
+            previous = last;
+            last = took;
+        }
+    }
+
+    /**
+     * Expected latency of the next write. It grows while a write takes longer than the last one.
+     */
+    Duration estimate(Moment now) {
+        return Comparators.min(Comparators.max(last, oldestPending(now)), HUNG);
+    }
+
+    /** Returns whether the last two writes were slow. A single one may be chance. */
+    boolean isSlow() {
+        return Comparators.min(last, previous).compareTo(SLOW) >= 0;
+    }
+
+    private Duration oldestPending(Moment now) {
+        return pending.isEmpty() ? Duration.ZERO : now.since(pending.getFirst().submittedAt());
+    }
+}
