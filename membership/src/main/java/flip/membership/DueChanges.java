@@ -135,7 +135,7 @@ final class DueChanges {
             return Optional.of(wantsUp ? new Change.Up(id, latest) : new Change.Out(id, latest));
         }
         if (own) {
-            return Optional.empty();
+            return leaving(id, serverState);
         }
         if (!up) {
             return admission(now, id, serverState);
@@ -143,6 +143,12 @@ final class DueChanges {
         boolean silent = self.members().silentSince(member).plus(self.pingTimeout()).isBefore(now);
         return newer || silent || self.proposedDowns().has(id, serverState.incarnation())
                 ? Optional.of(new Change.Down(id, serverState.incarnation()))
+                : leaving(id, serverState);
+    }
+
+    private Optional<Change> leaving(ServerId id, ServerState serverState) {
+        return local.isLeaving(id, serverState.incarnation()) && self.knownView().isAvailable(id)
+                ? Optional.of(new Change.Leaving(id, serverState.incarnation()))
                 : Optional.empty();
     }
 

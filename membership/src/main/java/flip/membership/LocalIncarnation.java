@@ -1,9 +1,12 @@
 package flip.membership;
 
 import com.google.common.collect.Comparators;
+import flip.membership.protocol.Change;
+import flip.membership.protocol.Header;
 import flip.membership.protocol.Header.Wants;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -24,6 +27,11 @@ final class LocalIncarnation {
         LIVING
     }
 
+    /**
+     * Time after which a full release counts as slow. A quicker one is not worth a view of its own.
+     */
+    private static final Duration SLOW_RELEASE = Duration.ofMillis(50);
+
     private final LocalServer self;
     private final Moment startedAt;
     private final Duration foreignClusterWait;
@@ -31,6 +39,9 @@ final class LocalIncarnation {
     private Phase phase = Phase.RELEASING;
     private long number;
     private long settled = -1;
+    private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
+    private Moment releaseSlowAt = Moment.FOREVER;
+    private boolean releaseSlow;
     private boolean mature;
     private boolean needed;
     private boolean leaving;
@@ -147,6 +158,44 @@ final class LocalIncarnation {
 
     void settled(long epoch) {
         settled = Math.max(settled, epoch);
+        releaseProgress = ReleaseProgress.NONE;
+    }
+
+    ReleaseProgress releaseProgress() {
+        return releaseProgress;
+    }
+
+    void setReleaseProgress(ReleaseProgress progress) {
+        releaseProgress = progress;
+    }
+
+    /**
+     * Returns whether the full release of this incarnation has just turned slow. It is called after
+     * every event.
+     */
+    boolean detectSlowRelease(Moment now) {
+        if (!isReleasing() || releaseSlow || !self.knownView().isUp(self.id(), incarnation())) {
+            return false;
+        }
+        releaseSlowAt = Moment.earlier(releaseSlowAt, now.plus(SLOW_RELEASE));
+        releaseSlow = !now.isBefore(releaseSlowAt);
+        return releaseSlow;
+    }
+
+    boolean isReleaseSlow() {
+        return releaseSlow;
+    }
+
+    /** Returns whether an incarnation, of this server too, asks for {@link Change.Leaving}. */
+    boolean isLeaving(ServerId server, Incarnation incarnation) {
+        boolean asks =
+                server.equals(self.id())
+                        ? releaseSlow
+                        : self.members()
+                                .identity(server, incarnation.identity())
+                                .problems()
+                                .contains(Header.Problem.LEAVING);
+        return asks && incarnationOf(server, incarnation.identity()).equals(incarnation);
     }
 
     /** Ends this incarnation if there is a reason. It is called after every event. */
@@ -227,6 +276,9 @@ final class LocalIncarnation {
     /** Moment at which this server departs or becomes mature, if it is still ahead. */
     Moment wakeAt(Moment now) {
         Moment departure = departBy.isAfter(now) ? departBy : Moment.FOREVER;
+        if (releaseSlowAt.isAfter(now)) {
+            departure = Moment.earlier(departure, releaseSlowAt);
+        }
         return isMature(now) ? departure : Moment.earlier(departure, matureAt());
     }
 
@@ -285,6 +337,9 @@ final class LocalIncarnation {
         number = next;
         leaseHolder.begin();
         settled = installedEpoch;
+        releaseProgress = ReleaseProgress.NONE;
+        releaseSlow = false;
+        releaseSlowAt = Moment.FOREVER;
         if (!self.exclusionRequests().of(self.id()).isEmpty()) {
             mature = false;
             exclusionsKnownAt = now.plus(self.pingTimeout());

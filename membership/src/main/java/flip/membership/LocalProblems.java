@@ -11,6 +11,7 @@ final class LocalProblems {
     private static final Duration TRIAL_PERIOD = Duration.ofSeconds(10);
 
     private final LocalServer self;
+    private final LocalIncarnation local;
     private boolean dataMissing;
 
     /** Moment of the last look at which no write was pending. */
@@ -19,8 +20,9 @@ final class LocalProblems {
     private Moment triedAt = Moment.NEVER;
     private ImmutableSet<Header.Problem> others = ImmutableSet.of();
 
-    LocalProblems(LocalServer self) {
+    LocalProblems(LocalServer self, LocalIncarnation local) {
         this.self = self;
+        this.local = local;
     }
 
     void dataMissing(boolean missing) {
@@ -32,12 +34,14 @@ final class LocalProblems {
      * them with the settled epoch. The rest is as of the last look.
      */
     ImmutableSet<Header.Problem> latest() {
-        return dataMissing
-                ? ImmutableSet.<Header.Problem>builder()
-                        .add(Header.Problem.DATA_MISSING)
-                        .addAll(others)
-                        .build()
-                : others;
+        ImmutableSet<Header.Problem> all =
+                dataMissing ? with(Header.Problem.DATA_MISSING, others) : others;
+        return local.isReleaseSlow() ? with(Header.Problem.LEAVING, all) : all;
+    }
+
+    private static ImmutableSet<Header.Problem> with(
+            Header.Problem one, ImmutableSet<Header.Problem> rest) {
+        return ImmutableSet.<Header.Problem>builder().add(one).addAll(rest).build();
     }
 
     /** Looks for problems, once in a probe period. For each message it would take too long. */

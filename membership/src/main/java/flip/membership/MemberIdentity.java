@@ -6,6 +6,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import java.time.Duration;
 
 /**
@@ -33,6 +34,7 @@ final class MemberIdentity {
     private boolean leased;
     private ImmutableSet<Header.Problem> problems = ImmutableSet.of();
     private Duration writeLatency = Duration.ZERO;
+    private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
     private boolean silentSinceLastWill;
     private Moment reachedAt = Moment.NEVER;
     private Moment activeReachedAt = Moment.NEVER;
@@ -124,6 +126,7 @@ final class MemberIdentity {
         wants = header.wants();
         leased = header.leased();
         problems = header.problems();
+        releaseProgress = header.releaseProgress();
         writeLatency = header.writeLatency();
         silentSinceLastWill = isLastWill;
     }
@@ -187,6 +190,10 @@ final class MemberIdentity {
 
     Duration writeLatency() {
         return writeLatency;
+    }
+
+    ReleaseProgress releaseProgress() {
+        return releaseProgress;
     }
 
     boolean isLeased() {

@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.ReleaseProgress;
 import java.time.Duration;
 
 /**
@@ -18,6 +19,7 @@ import java.time.Duration;
  * @param roundTrip smoothed round-trip time; zero before the first
  * @param suspected whether this server suspects the member
  * @param inOtherCluster whether the member is reached, and has a lease of another cluster
+ * @param releaseProgress what that incarnation has released for a later epoch than {@code settled}
  */
 public record MemberStatus(
         Incarnation incarnation,
@@ -29,7 +31,8 @@ public record MemberStatus(
         Duration silent,
         Duration roundTrip,
         boolean suspected,
-        boolean inOtherCluster) {
+        boolean inOtherCluster,
+        ReleaseProgress releaseProgress) {
     /** Words for a member in another cluster, for the log and the status. They follow its id. */
     public static final String IN_OTHER_CLUSTER =
             "runs in another cluster, so data may have two owners: stop the agents of the wrong"

@@ -11,6 +11,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.util.List;
@@ -201,6 +202,12 @@ public final class Membership {
         return isNews ? step(now, effects -> prober.tellAll(now, effects)) : List.of();
     }
 
+    /** Tells the others which groups this server has released, while it has not settled. */
+    public List<Effect> releaseProgressed(Moment now, ReleaseProgress progress) {
+        local.setReleaseProgress(progress);
+        return step(now, effects -> prober.tellAll(now, effects));
+    }
+
     /** Notes whose releases this server waits for. It pings them now, and in every period. */
     public List<Effect> awaits(Moment now, ImmutableSet<ServerId> servers) {
         return step(now, effects -> prober.awaits(now, servers, effects));
@@ -353,6 +360,9 @@ public final class Membership {
     private List<Effect> finish(Moment now, Effects effects) {
         pauseDetector.checkQuorum(now);
         local.update(effects);
+        if (local.detectSlowRelease(now)) {
+            prober.announce(now, effects);
+        }
         viewLag.update(now, effects);
         clusterSwitch.update(now, effects);
         configExchange.update(now, effects);

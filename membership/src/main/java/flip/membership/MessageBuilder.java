@@ -5,6 +5,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.time.Duration;
@@ -19,7 +20,7 @@ final class MessageBuilder {
     MessageBuilder(LocalServer self, LocalIncarnation local, ViewLag viewLag) {
         this.self = self;
         this.local = local;
-        this.problems = new LocalProblems(self);
+        this.problems = new LocalProblems(self, local);
         this.viewLag = viewLag;
     }
 
@@ -61,7 +62,8 @@ final class MessageBuilder {
                         local.wants(),
                         active && now.isBefore(local.leaseUntil()),
                         problems.latest(),
-                        self.writeLatency().estimate(now)),
+                        self.writeLatency().estimate(now),
+                        active ? local.releaseProgress() : ReleaseProgress.NONE),
                 body);
     }
 
@@ -87,7 +89,8 @@ final class MessageBuilder {
                         Header.Wants.OUT,
                         false,
                         ImmutableSet.of(),
-                        Duration.ZERO),
+                        Duration.ZERO,
+                        ReleaseProgress.NONE),
                 will);
     }
 

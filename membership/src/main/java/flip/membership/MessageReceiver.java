@@ -270,7 +270,8 @@ final class MessageReceiver {
                             now.since(since),
                             member.roundTripTime().smoothed(),
                             member.isSuspected(),
-                            isInOtherCluster(now, member)));
+                            isInOtherCluster(now, member),
+                            memberIdentity.releaseProgress()));
         }
         return members.build();
     }

@@ -81,9 +81,8 @@ final class Proposer {
         return phase == Phase.PREPARING ? Moment.earlier(wakeAt, nextLocalAgreementAt) : wakeAt;
     }
 
-    /** Drops everything, because the generation or the cluster has changed. Ballots begin again. */
+    /** Drops everything, because the generation or the cluster has changed. */
     void generationEntered() {
-        highestSeen = Ballot.ZERO;
         rival = Ballot.ZERO;
         rivalSince = Moment.NEVER;
         reset();
@@ -107,7 +106,7 @@ final class Proposer {
 
     /** Begins a round when one is due, and keeps the present one going. */
     void advance(Moment now, Effects effects) {
-        detectRival(now);
+        detectRival(now, self.stateTracker().current().promised());
         if (phase == Phase.IDLE) {
             consider(now, effects);
         } else if (isTimedOut(now)) {
@@ -189,7 +188,7 @@ final class Proposer {
     }
 
     /**
-     * Moment until which the round of another proposer may need. A higher ballot would undo its
+     * Moment by which the round of another proposer should be over. A higher ballot would undo its
      * writes, and on slow disks two proposers would take turns at that for ever. Later rounds of
      * rivals do not prolong the wait.
      */
@@ -203,8 +202,7 @@ final class Proposer {
                 .plus(self.diskAllowance(now));
     }
 
-    private void detectRival(Moment now) {
-        Ballot highest = Comparators.max(highestSeen, self.stateTracker().current().promised());
+    private void detectRival(Moment now, Ballot highest) {
         if (highest.compareTo(rival) > 0 && !highest.proposer().isEmpty()) {
             rival = highest;
             rivalSince = highest.proposer().equals(self.id().value()) ? Moment.NEVER : now;
@@ -407,6 +405,7 @@ final class Proposer {
         if (phase != Phase.IDLE
                 && refused.round().equals(round)
                 && refused.promised().compareTo(round.ballot()) > 0) {
+            detectRival(now, refused.promised());
             failed(now, false);
         }
     }

@@ -112,6 +112,8 @@ final class ViewBuilder {
             return serverState != null
                     && serverState.isBefore(up.incarnation())
                     && stand(up.server(), ServerState.State.UP, up.incarnation());
+        } else if (change instanceof Change.Leaving leaving) {
+            return markLeaving(leaving);
         } else if (change instanceof Change.Out out) {
             ServerState serverState = serverStates.get(out.server());
             // The view keeps the incarnation that ended.
@@ -135,6 +137,17 @@ final class ViewBuilder {
                     && exclusions.add(exclude.exclusion());
         }
         return change instanceof Change.Include include && exclusions.remove(include.exclusion());
+    }
+
+    private boolean markLeaving(Change.Leaving change) {
+        ServerState was = serverStates.get(change.server());
+        if (was == null || !was.isUp(change.incarnation()) || was.leaving()) {
+            return false;
+        }
+        serverStates.put(
+                change.server(),
+                new ServerState(was.incarnation(), was.state(), was.voter(), true));
+        return true;
     }
 
     private boolean isUpAs(ServerId id, Incarnation incarnation) {
@@ -165,7 +178,7 @@ final class ViewBuilder {
         serverStates.put(
                 admit.server(),
                 admit.identity() == admit.formerIdentity()
-                        ? new ServerState(serverState.incarnation(), serverState.state(), seat)
+                        ? serverState.withVoter(seat)
                         : new ServerState(
                                 new Incarnation(admit.identity(), 0), ServerState.State.OUT, seat));
         if (seat && rules.has(Rule.VOTERS_CHANGE_BY_GENERATION)) {
@@ -182,9 +195,7 @@ final class ViewBuilder {
                 recoveryHistory.withVacant(
                         Sets.difference(configuration.roster().voters(), staying));
         if (base.endsGeneration(configuration)) {
-            serverStates.replaceAll(
-                    (id, was) ->
-                            new ServerState(was.incarnation(), was.state(), staying.contains(id)));
+            serverStates.replaceAll((id, was) -> was.withVoter(staying.contains(id)));
             quorum = configuration.quorumOf(staying.size());
             generation += rules.has(Rule.VOTERS_CHANGE_BY_GENERATION) ? 1 : 0;
         }

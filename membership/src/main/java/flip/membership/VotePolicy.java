@@ -58,6 +58,10 @@ final class VotePolicy {
             return down(now, down);
         } else if (change instanceof Change.Up up) {
             return up(now, up);
+        } else if (change instanceof Change.Leaving leaving) {
+            return local.isLeaving(leaving.server(), leaving.incarnation())
+                    ? AGREED
+                    : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Out out) {
             return out(out);
         } else if (change instanceof Change.Admit admit) {

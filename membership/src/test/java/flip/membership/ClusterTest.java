@@ -212,7 +212,7 @@ final class ClusterTest {
             String other = leaver.equals("b") ? "a" : "b";
 
             three.holdingOn(leaver).leave(leaver);
-            three.runFor(Duration.ofMillis(300));
+            three.runFor(Duration.ofMillis(40));
             assertThat(three.view(other)).isEqualTo("a up, b up, c up");
             Moment released = three.now();
             three.letGo(leaver);

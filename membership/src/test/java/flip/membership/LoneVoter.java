@@ -10,6 +10,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -212,7 +213,8 @@ final class LoneVoter {
                 Header.Wants.UP,
                 true,
                 ImmutableSet.of(),
-                Duration.ZERO);
+                Duration.ZERO,
+                ReleaseProgress.NONE);
     }
 
     /** Carries out the effects. Writes and messages to itself take no time. */

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,8 @@ class MemberIdentityTest {
                 Header.Wants.OUT,
                 false,
                 ImmutableSet.of(),
-                Duration.ZERO);
+                Duration.ZERO,
+                ReleaseProgress.NONE);
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.Notice;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
 import java.time.Duration;
@@ -27,6 +28,9 @@ sealed interface Action {
      * @param isNews whether another server may wait for that
      */
     record Settle(long epoch, boolean isNews) implements Action {}
+
+    /** Tell the others which groups are released, while this server has not settled. */
+    record ReportProgress(ReleaseProgress progress) implements Action {}
 
     /** Watch these servers: they must release something before this one acquires it. */
     record Await(ImmutableSet<ServerId> servers) implements Action {}

@@ -84,7 +84,8 @@ final class Fences {
                                             + spec.name()
                                             + " goes on without it")));
         }
-        boolean first = spec.servers().stream().filter(view::isUp).limit(1).anyMatch(self::equals);
+        boolean first =
+                spec.servers().stream().filter(view::isAvailable).limit(1).anyMatch(self::equals);
         if (first && ended.contains(fence)) {
             serverConditions.add(serverCondition(self, fence));
         } else if (first && leased) {

@@ -115,7 +115,7 @@ final class LocalFitness {
             excluded = true;
         } else if ((owner ? spec.servers() : owners)
                 .stream()
-                        .filter(it -> !it.equals(self) && view.isUp(it))
+                        .filter(it -> !it.equals(self) && view.isAvailable(it))
                         .allMatch(it -> fitness.isBetterThan(view.fitness(it, system)))) {
             excluded = false;
         } else if (!tieEndedAt.isAfter(now)) {
@@ -128,7 +128,7 @@ final class LocalFitness {
 
     private boolean isSuccessor(ServerId other, View view, SystemSpec spec, Fitness own) {
         return !other.equals(self)
-                && view.isUp(other)
+                && view.isAvailable(other)
                 && view.fitness(other, system).isBetterThan(own)
                 && spec.groups().stream()
                         .anyMatch(group -> Placement.isAble(spec, view, other, group));

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.MemberStatus;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.util.function.Supplier;
@@ -57,11 +58,16 @@ record MembershipSnapshot(
     }
 
     /** Latest statement of a member about its releases. */
-    record Release(Incarnation incarnation, long settled) {}
+    record Release(Incarnation incarnation, long settled, ReleaseProgress progress) {}
 
     ImmutableList<Release> releases() {
         return members.get().values().stream()
-                .map(member -> new Release(member.incarnation(), member.settled()))
+                .map(
+                        member ->
+                                new Release(
+                                        member.incarnation(),
+                                        member.settled(),
+                                        member.releaseProgress()))
                 .collect(ImmutableList.toImmutableList());
     }
 

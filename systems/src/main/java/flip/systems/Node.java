@@ -281,6 +281,8 @@ public final class Node {
                 if (!leaving && holdingsRecorder.isOutdated(membership.incarnation())) {
                     effects.addAll(membership.rewriteState(now));
                 }
+            } else if (action instanceof Action.ReportProgress partial) {
+                effects.addAll(membership.releaseProgressed(now, partial.progress()));
             } else if (action instanceof Action.ReportReleased && nodeExit.isEmpty()) {
                 effects.addAll(membership.released(now));
             } else if (action instanceof Action.Exclude exclude) {

@@ -11,6 +11,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -124,7 +125,8 @@ final class NodeStatusBuilder {
                 Duration.ZERO,
                 Duration.ZERO,
                 false,
-                false);
+                false,
+                ReleaseProgress.NONE);
     }
 
     private static MemberStatus seen(Map<ServerId, MemberStatus> members, ServerId server) {

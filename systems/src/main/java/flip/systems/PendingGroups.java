@@ -53,7 +53,7 @@ final class PendingGroups {
     private boolean canAnotherHave(PlacedGroup placed, List<ServerId> servers) {
         return placed.spec().kind() != SystemSpec.Kind.REPLICATE
                 && servers.stream()
-                        .filter(server -> !server.equals(self) && view.isUp(server))
+                        .filter(server -> !server.equals(self) && view.isAvailable(server))
                         .filter(
                                 server ->
                                         view.fitness(server, placed.spec().name()) != Fitness.UNFIT)

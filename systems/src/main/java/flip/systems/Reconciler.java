@@ -126,6 +126,7 @@ final class Reconciler {
                 pendingGroups.forgetFailures(system);
             }
         }
+        settlement.planned(plan);
         actions.addAll(desiredState.planned(plan));
         pendingGroups.planned(now, plan);
         holdings.planned(plan);
@@ -230,6 +231,10 @@ final class Reconciler {
             if (swept && settlement.update(snapshot)) {
                 actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
             }
+            settlement
+                    .progress(now, snapshot)
+                    .map(Action.ReportProgress::new)
+                    .ifPresent(actions::add);
             boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
             Moment wakeAt = leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up);
             if (wantedExclusions.update(now, swept, fences.serverConditions())) {
@@ -242,6 +247,7 @@ final class Reconciler {
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
+            wakeAt = Moment.earlier(wakeAt, settlement.wakeAt());
             wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
             trigger.done(now, snapshot, isDone(), wakeAt, shortLease);
         }

@@ -81,6 +81,10 @@ final class ReleaseGate {
         if (member.settled() == plan.epoch() || !rules.has(Rule.RELEASE_OF_EXACT_EPOCH)) {
             return true;
         }
+        // R11: or it has released this group, and is still busy with others.
+        if (member.releaseProgress().hasReleased(plan.epoch(), plan.indexOf(placed))) {
+            return true;
+        }
         // R11: or it held nothing outside an earlier plan, and no plan since gave it the group.
         return member.settled() < plan.epoch()
                 && history.neverGave(other, placed, member.settled());

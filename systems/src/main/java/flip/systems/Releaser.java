@@ -1,15 +1,12 @@
 package flip.systems;
 
-import com.google.common.collect.Comparators;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
-import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
-import java.time.Duration;
 import java.util.List;
 
 /** Releases data that this server holds and must not hold. {@code down} runs until it succeeds. */
@@ -106,9 +103,9 @@ final class Releaser {
         if (desiredState.isPaused() && entitled && !all) {
             return; // I3: nobody takes over while this server has a lease, and has not settled.
         }
-        Duration jobs = entitled ? timeOfJobs(all) : Duration.ZERO;
+
         for (Holding holding : holdings.toBeReleased()) {
-            if (!holding.isDownDue(now) || waitsFor(jobs, holding, all)) {
+            if (!holding.isDownDue(now)) {
                 continue; // First, because thousands may wait for their ends.
             }
             boolean urgent = isUrgent(holding, snapshot.isLeased(now));
@@ -128,38 +125,5 @@ final class Releaser {
         return !leased
                 && holding.state() != HoldingState.UNKNOWN
                 && desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP;
-    }
-
-    /** Longest time that the jobs which leave this server may take to end. */
-    private Duration timeOfJobs(boolean all) {
-        return holdings.toBeReleased().stream()
-                .filter(it -> isJob(it) && it.downFailures() == 0 && leaves(it, all))
-                .map(it -> it.configuredDatum().spec().timeout())
-                .reduce(Duration.ZERO, Comparators::max);
-    }
-
-    /**
-     * The next owners wait until this server has released everything (R11). So other data stay
-     * while a job ends, unless their next owner would not wait for that long.
-     */
-    private boolean waitsFor(Duration jobs, Holding holding, boolean all) {
-        if (jobs.isZero() || isJob(holding) || !leaves(holding, all)) {
-            return false;
-        }
-        SystemSpec spec = desiredState.spec(holding.configuredDatum());
-        return spec.policy() == SystemSpec.NoQuorumPolicy.STOP
-                || spec.handoverTimeout().compareTo(jobs.multipliedBy(2)) > 0;
-    }
-
-    private boolean leaves(Holding holding, boolean all) {
-        return holding.isAcquiredHere() && (all || !desiredState.isGivenHere(holding.name()));
-    }
-
-    private static boolean isJob(Holding holding) {
-        return holding.configuredDatum()
-                .spec()
-                .resourceAgent()
-                .name(Verb.DOWN)
-                .equals(ResourceAgent.JOBS);
     }
 }

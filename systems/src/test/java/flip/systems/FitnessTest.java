@@ -11,7 +11,6 @@ import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
-import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
@@ -222,28 +221,6 @@ class FitnessTest {
         crash("a");
 
         assertOn("c");
-    }
-
-    @Test
-    void anAddressStaysWhileAJobOfTheSameServerEnds() {
-        List<String> ids = List.of("a", "b");
-        all =
-                new NodeCluster(
-                        Given.clusterSpec(
-                                ids.stream().map(Given::server).toList(),
-                                Given.spec(ids, "x"),
-                                Given.named(
-                                        Given.driven(Given.spec(ids, "job"), ResourceAgent.JOBS),
-                                        "jobs")),
-                        NONE);
-        all.allStart();
-        all.passes(A_WHILE);
-
-        all.testNode("a").step(new Event.Leave());
-        all.until(() -> !all.table().contains("job a"));
-
-        assertOn("a");
-        all.until(() -> all.table().equals(List.of("job b", "x b")));
     }
 
     @Test

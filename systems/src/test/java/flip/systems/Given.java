@@ -9,6 +9,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -291,6 +292,7 @@ public final class Given {
                 Duration.ZERO,
                 Duration.ofMillis(1),
                 false,
-                false);
+                false,
+                ReleaseProgress.NONE);
     }
 }

@@ -11,6 +11,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.systems.catalog.ResourceAgent;
 import java.time.Duration;
 import java.util.Optional;
@@ -70,7 +71,8 @@ class LastWillTrackerTest {
                         Header.Wants.OUT,
                         false,
                         ImmutableSet.of(),
-                        Duration.ZERO);
+                        Duration.ZERO,
+                        ReleaseProgress.NONE);
         return new Message(header, new Message.LastWill());
     }
 

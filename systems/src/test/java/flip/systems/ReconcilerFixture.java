@@ -10,6 +10,7 @@ import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -63,6 +64,9 @@ final class ReconcilerFixture {
 
     /** Whether another server may wait for the last settlement. */
     boolean settledNews;
+
+    /** Last report of a release that is not complete. */
+    ReleaseProgress progress = ReleaseProgress.NONE;
 
     private View view = View.NONE;
     private long known;
@@ -214,6 +218,8 @@ final class ReconcilerFixture {
         for (Action action : reconciler.reconcile(now, snapshot())) {
             if (action instanceof Action.Publish tell) {
                 notices.add(tell.notice());
+            } else if (action instanceof Action.ReportProgress report) {
+                progress = report.progress();
             } else if (action instanceof Action.Await await) {
                 awaited = await.servers();
             } else {

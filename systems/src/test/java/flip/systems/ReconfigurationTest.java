@@ -91,6 +91,21 @@ class ReconfigurationTest {
         assertThat(stage.lastRun.system()).isEqualTo("address");
     }
 
+    /** The new datum may be the same address with another prefix length. */
+    @Test
+    void aRemovedDatumThatIsStillHeldHoldsUpOnlyNewData() {
+        ReconcilerFixture stage = holding(CATALOG);
+        ClusterSpec next = clusterSpec(1, SERVERS, spec(List.of("b"), "2", "3"));
+        stage.installs(view(2, next, "a", "b", "c"), next);
+        assertThat(stage.reconcile()).containsExactly("down 1");
+
+        stage.passes(Duration.ofSeconds(1));
+        stage.reconcile();
+
+        assertThat(stage.progress.hasReleased(2, 0)).isTrue();
+        assertThat(stage.progress.hasReleased(2, 1)).isFalse();
+    }
+
     /** I3: a driver that hangs must be replaced, and its data released, within the guard. */
     @Test
     void anUrgentDownMustBeAnsweredWithinHalfOfTheGuard() {

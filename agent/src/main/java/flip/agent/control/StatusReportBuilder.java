@@ -216,6 +216,7 @@ public final class StatusReportBuilder {
             case DISK -> own ? "" : "cannot write to its disk: its vote is missing";
             case SLOW_DISK ->
                     "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers";
+            case LEAVING -> "is leaving, and still releases data";
             case DETOUR -> "reaches another server only through a third: a link is cut";
             case OTHER_FILE ->
                     "has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it";

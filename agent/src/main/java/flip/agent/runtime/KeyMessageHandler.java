@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
@@ -51,7 +52,8 @@ record KeyMessageHandler(
                         Header.Wants.OUT,
                         false,
                         ImmutableSet.of(),
-                        Duration.ZERO);
+                        Duration.ZERO,
+                        ReleaseProgress.NONE);
         network.accept(to, new Message(header, body));
     }
 }

@@ -111,6 +111,9 @@ final class NoticeLogger {
                     + down.incarnation().number()
                     + " is over";
         }
+        if (change instanceof Change.Leaving leaving) {
+            return leaving.server() + " is leaving, and hands over what it has released";
+        }
         if (change instanceof Change.Out out) {
             return out.server() + " leaves, before incarnation " + out.incarnation().number();
         }

@@ -14,6 +14,7 @@ import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -83,7 +84,8 @@ final class MessageForger {
                 choices.once(2)
                         ? ImmutableSet.of()
                         : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))),
-                Duration.ZERO);
+                Duration.ZERO,
+                ReleaseProgress.NONE);
     }
 
     private static View view(FuzzNode of) {

@@ -8,6 +8,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -110,7 +111,8 @@ class DatagramSocketsTest {
                         Header.Wants.UP,
                         true,
                         ImmutableSet.copyOf(Header.Problem.values()),
-                        Duration.ZERO);
+                        Duration.ZERO,
+                        ReleaseProgress.NONE);
         Message.Ack ack = new Message.Ack(most, new LeaseGrant(most, most, Duration.ofHours(1)));
 
         byte[] payload = Wire.encode(new Message(header, ack));

@@ -7,6 +7,7 @@ import com.google.common.net.InetAddresses;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -49,7 +50,8 @@ class UnlistedAddressesTest {
                         Header.Wants.UP,
                         false,
                         ImmutableSet.of(),
-                        Duration.ZERO);
+                        Duration.ZERO,
+                        ReleaseProgress.NONE);
         return new Message(header, body);
     }
 

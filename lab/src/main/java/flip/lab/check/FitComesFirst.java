@@ -52,7 +52,7 @@ final class FitComesFirst implements Invariant {
         String group = data.name();
         List<ServerId> up =
                 spec.servers().stream()
-                        .filter(it -> view.isUp(it) && data.blockingConstraint(it).isEmpty())
+                        .filter(it -> view.isAvailable(it) && data.blockingConstraint(it).isEmpty())
                         .toList();
         List<ServerId> able =
                 up.stream()

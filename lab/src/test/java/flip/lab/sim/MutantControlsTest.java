@@ -177,6 +177,30 @@ class MutantControlsTest {
                                 "java.util.List<ServerId> accepts = new java.util.ArrayList<>();"),
                         MutantControlsTest::slowDisks,
                         160),
+                of(
+                        "timeouts that ignore slow disks",
+                        Mutant.of(
+                                "flip.membership.LocalServer",
+                                "WRITES_PER_ROUND = 6",
+                                "WRITES_PER_ROUND = 0"),
+                        () -> SMALL,
+                        1),
+                of(
+                        "a group that waits for other groups",
+                        Mutant.of(
+                                "flip.membership.protocol.ReleaseProgress",
+                                "!pending.contains(group)",
+                                "false"),
+                        () -> SMALL,
+                        1),
+                of(
+                        "a report that omits a pending group",
+                        Mutant.of(
+                                "flip.membership.protocol.ReleaseProgress",
+                                "!pending.contains(group)",
+                                "true"),
+                        () -> SMALL,
+                        1),
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
                         "a plan that does not compare the fitness of servers",

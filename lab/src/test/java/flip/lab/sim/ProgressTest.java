@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.lab.check.Hold;
 import flip.lab.sim.DegradedPhase.Trigger;
 import flip.membership.Rules;
+import flip.membership.protocol.Header;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
@@ -60,6 +61,23 @@ class ProgressTest {
 
         assertThat(took).isPositive().isLessThan(Duration.ofMillis(300));
         assertThat(fixture.cluster().holds().of(stuck.datum())).containsExactly(stuck);
+    }
+
+    @Test
+    void everyServerKnowsOfASlowDisk() {
+        slowDisks("c");
+
+        fixture.run(30_000);
+
+        for (SimHost host : fixture.cluster().hosts()) {
+            host.status()
+                    .orElseThrow()
+                    .servers()
+                    .forEach(
+                            (id, server) ->
+                                    assertThat(server.problems().contains(Header.Problem.SLOW_DISK))
+                                            .isEqualTo(id.value().equals("c")));
+        }
     }
 
     private void slowDisks(String servers) {

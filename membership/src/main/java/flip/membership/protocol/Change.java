@@ -8,6 +8,12 @@ public sealed interface Change {
     /** The server comes up with this new incarnation. */
     record Up(ServerId server, Incarnation incarnation) implements Change {}
 
+    /**
+     * This incarnation is given nothing more. It stays up, with its lease, until it has released
+     * the rest.
+     */
+    record Leaving(ServerId server, Incarnation incarnation) implements Change {}
+
     /** The server leaves. Its new incarnation proves that the one before holds nothing any more. */
     record Out(ServerId server, Incarnation incarnation) implements Change {}
 

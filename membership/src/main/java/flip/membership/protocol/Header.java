@@ -24,6 +24,7 @@ import java.time.Duration;
  * @param leased whether the sender holds a valid lease
  * @param problems problems of the sender that the status of every server shows
  * @param writeLatency time that the disk of the sender needs for a write
+ * @param releaseProgress what the sender has released for a later epoch than {@code settled}
  */
 public record Header(
         ServerId sender,
@@ -39,7 +40,8 @@ public record Header(
         Wants wants,
         boolean leased,
         ImmutableSet<Problem> problems,
-        Duration writeLatency) {
+        Duration writeLatency,
+        ReleaseProgress releaseProgress) {
     /** Problem of a server. A later version may know more of them. */
     public enum Problem {
         /** The server lacks data that the plan gives it. */
@@ -51,7 +53,9 @@ public record Header(
         /** Its disk takes no writes, so its vote is missing. */
         DISK,
         /** Its disk is slow, so agreements that need its vote take longer. */
-        SLOW_DISK
+        SLOW_DISK,
+        /** Its incarnation ends, but a release takes long. It asks for {@link Change.Leaving}. */
+        LEAVING
     }
 
     /** State in which a server asks the quorum to have it. */

@@ -7,12 +7,22 @@ package flip.membership.protocol;
  *     ended. Its identity is 0 before one was admitted.
  * @param state up, down, or out: left gracefully, or not up yet
  * @param voter whether the server votes in the generation of the view
+ * @param leaving whether the incarnation is up only to release its data
  */
-public record ServerState(Incarnation incarnation, State state, boolean voter) {
+public record ServerState(Incarnation incarnation, State state, boolean voter, boolean leaving) {
     public enum State {
         UP,
         DOWN,
         OUT
+    }
+
+    /** Makes the state of a server that is not leaving. */
+    public ServerState(Incarnation incarnation, State state, boolean voter) {
+        this(incarnation, state, voter, false);
+    }
+
+    public ServerState withVoter(boolean votes) {
+        return new ServerState(incarnation, state, votes, leaving);
     }
 
     /** Identity of the server; 0 before one was admitted. */

@@ -144,6 +144,14 @@ public record View(
                 .reduce(Fitness.FIT, Comparators::max);
     }
 
+    /** Returns whether the server may be given data: it is up, and not leaving. */
+    public boolean isAvailable(ServerId id) {
+        ServerState serverState = serverStates.get(id);
+        return serverState != null
+                && serverState.state() == ServerState.State.UP
+                && !serverState.leaving();
+    }
+
     /** Returns whether the server votes, and has this identity. */
     public boolean isVoter(ServerId id, long identity) {
         ServerState serverState = serverStates.get(id);

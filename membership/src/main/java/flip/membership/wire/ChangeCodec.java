@@ -17,6 +17,7 @@ final class ChangeCodec {
     private static final int EXCLUDE = 5;
     private static final int INCLUDE = 6;
     private static final int FORM = 7;
+    private static final int LEAVING = 8;
 
     private static final int AGREED = 0;
     private static final int NOT_YET = 1;
@@ -44,6 +45,10 @@ final class ChangeCodec {
             out.octet(UP);
             out.id(up.server());
             ViewCodec.writeIncarnation(out, up.incarnation());
+        } else if (change instanceof Change.Leaving leaving) {
+            out.octet(LEAVING);
+            out.id(leaving.server());
+            ViewCodec.writeIncarnation(out, leaving.incarnation());
         } else if (change instanceof Change.Out gone) {
             out.octet(OUT);
             out.id(gone.server());
@@ -71,7 +76,7 @@ final class ChangeCodec {
     }
 
     private static Change read(WireReader in) throws WireException {
-        int kind = in.choice(FORM, "a change's kind");
+        int kind = in.choice(LEAVING, "a change's kind");
         return switch (kind) {
             case CONFIGURE -> new Change.Configure(ViewCodec.readConfigVersion(in));
             case FORM -> new Change.Form(ViewCodec.readConfigVersion(in));
@@ -84,6 +89,7 @@ final class ChangeCodec {
                             in.fixed("a change's identity"));
             case DOWN -> new Change.Down(server(in), ViewCodec.readIncarnation(in));
             case UP -> new Change.Up(server(in), ViewCodec.readIncarnation(in));
+            case LEAVING -> new Change.Leaving(server(in), ViewCodec.readIncarnation(in));
             case OUT -> new Change.Out(server(in), ViewCodec.readIncarnation(in));
             default -> throw new AssertionError("kind " + kind + " passed its check");
         };

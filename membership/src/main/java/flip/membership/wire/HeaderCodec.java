@@ -1,8 +1,12 @@
 package flip.membership.wire;
 
+import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.ReleaseProgress;
 import java.util.Arrays;
 
 /** Writes and reads a header as bytes. */
@@ -14,7 +18,7 @@ final class HeaderCodec {
 
     static void write(WireWriter message, Header header) {
         WireWriter out = new WireWriter();
-        out.octet(
+        out.number(
                 (header.wants() == Header.Wants.OUT ? WANTS_OUT : 0)
                         | (header.leased() ? LEASED : 0)
                         | marks(header.problems()));
@@ -29,12 +33,13 @@ final class HeaderCodec {
         out.signed(header.settled());
         ViewCodec.writeConfigVersion(out, header.configVersion());
         out.duration(header.writeLatency());
+        writeProgress(out, header.releaseProgress());
         message.part(out);
     }
 
     static Header read(WireReader message) throws WireException {
         WireReader in = message.part("a header");
-        int marks = in.octet("a header's marks");
+        long marks = in.number("a header's marks");
         return new Header(
                 in.id("the sender"),
                 in.fixed("the sender's identity"),
@@ -49,7 +54,32 @@ final class HeaderCodec {
                 (marks & WANTS_OUT) != 0 ? Header.Wants.OUT : Header.Wants.UP,
                 (marks & LEASED) != 0,
                 problems(marks),
-                in.duration("the latency of a write"));
+                in.duration("the latency of a write"),
+                readProgress(in));
+    }
+
+    /** Writes each range as its distance from the one before, and its length. */
+    private static void writeProgress(WireWriter out, ReleaseProgress progress) {
+        out.number(progress.epoch());
+        out.count(progress.pending().asRanges().size(), ReleaseProgress.MAX_RANGES, "ranges");
+        int end = -1;
+        for (Range<Integer> range : progress.pending().asRanges()) {
+            out.number(range.lowerEndpoint() - end - 1L);
+            end = range.upperEndpoint();
+            out.number(end - range.lowerEndpoint() - 1L);
+        }
+    }
+
+    private static ReleaseProgress readProgress(WireReader in) throws WireException {
+        long epoch = in.number("the epoch of a release");
+        ImmutableRangeSet.Builder<Integer> pending = ImmutableRangeSet.builder();
+        int end = -1;
+        for (int left = in.count(ReleaseProgress.MAX_RANGES, 2, "ranges"); left > 0; left--) {
+            int start = end + 1 + in.count(ClusterConfig.MAX_BYTES, 0, "released groups");
+            end = start + 1 + in.count(ClusterConfig.MAX_BYTES, 0, "pending groups");
+            pending.add(Range.closedOpen(start, end));
+        }
+        return new ReleaseProgress(epoch, pending.build());
     }
 
     private static int marks(ImmutableSet<Header.Problem> problems) {
@@ -60,7 +90,7 @@ final class HeaderCodec {
         return marks;
     }
 
-    private static ImmutableSet<Header.Problem> problems(int marks) {
+    private static ImmutableSet<Header.Problem> problems(long marks) {
         if ((marks & ~(WANTS_OUT | LEASED)) == 0) {
             return ImmutableSet.of();
         }
@@ -76,6 +106,7 @@ final class HeaderCodec {
             case OTHER_FILE -> 16;
             case DISK -> 32;
             case SLOW_DISK -> 64;
+            case LEAVING -> 128;
         };
     }
 }

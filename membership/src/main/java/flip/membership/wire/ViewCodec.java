@@ -22,6 +22,7 @@ public final class ViewCodec {
 
     private static final int VOTER = 4;
     private static final int STATE = 3;
+    private static final int LEAVING = 3;
 
     /** The shortest has an id of one letter and two empty names. */
     static final WireList<Exclusion> EXCLUSIONS =
@@ -141,7 +142,7 @@ public final class ViewCodec {
         ServerState serverState = entry.getValue();
         int state =
                 switch (serverState.state()) {
-                    case UP -> 0;
+                    case UP -> serverState.leaving() ? LEAVING : 0;
                     case DOWN -> 1;
                     case OUT -> 2;
                 };
@@ -159,12 +160,12 @@ public final class ViewCodec {
         int marks = in.choice(VOTER + STATE, "a server state's marks");
         ServerState.State state =
                 switch (marks & STATE) {
-                    case 0 -> ServerState.State.UP;
                     case 1 -> ServerState.State.DOWN;
                     case 2 -> ServerState.State.OUT;
-                    default -> throw in.refusal("a server must be up, down or out");
+                    default -> ServerState.State.UP;
                 };
-        return new ServerState(readIncarnation(in), state, (marks & VOTER) != 0);
+        return new ServerState(
+                readIncarnation(in), state, (marks & VOTER) != 0, (marks & STATE) == LEAVING);
     }
 
     static void writeExclusion(WireWriter out, Exclusion exclusion) {

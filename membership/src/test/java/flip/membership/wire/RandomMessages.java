@@ -16,6 +16,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -24,6 +25,7 @@ import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -209,7 +211,8 @@ final class RandomMessages {
                 Arrays.stream(Header.Problem.values())
                         .filter(problem -> random.nextBoolean())
                         .collect(Sets.toImmutableEnumSet()),
-                Duration.ZERO);
+                Duration.ofMillis(random.nextInt(5000)),
+                ReleaseProgress.of(number(), BitSet.valueOf(new long[] {random.nextInt(4096)})));
     }
 
     private ServerState serverState() {
@@ -223,7 +226,10 @@ final class RandomMessages {
 
     private Change change() {
         return switch (random.nextInt(8)) {
-            case 0 -> new Change.Down(id(), incarnation());
+            case 0 ->
+                    random.nextBoolean()
+                            ? new Change.Down(id(), incarnation())
+                            : new Change.Leaving(id(), incarnation());
             case 1 -> new Change.Up(id(), incarnation());
             case 2 -> new Change.Out(id(), incarnation());
             case 3 -> new Change.Admit(id(), random.nextLong(), random.nextLong());

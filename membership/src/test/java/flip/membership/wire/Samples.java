@@ -17,6 +17,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -53,7 +54,8 @@ public final class Samples {
                 Header.Wants.UP,
                 true,
                 ImmutableSet.of(),
-                Duration.ZERO);
+                Duration.ZERO,
+                ReleaseProgress.NONE);
     }
 
     /** Message with the longest numbers. */
@@ -72,7 +74,8 @@ public final class Samples {
                 Header.Wants.OUT,
                 true,
                 ImmutableSet.of(),
-                Duration.ZERO);
+                Duration.ZERO,
+                ReleaseProgress.NONE);
     }
 
     public static View view() {
@@ -194,6 +197,7 @@ public final class Samples {
                                 ImmutableList.of(
                                         new Change.Down(FLIP1, new Incarnation(12, 4)),
                                         new Change.Up(FLIP1, new Incarnation(12, 5)),
+                                        new Change.Leaving(FLIP1, new Incarnation(12, 4)),
                                         new Change.Out(FLIP1, new Incarnation(12, 4)),
                                         new Change.Admit(FLIP1, 12, 13),
                                         new Change.Configure(new ConfigVersion(2, 3)),

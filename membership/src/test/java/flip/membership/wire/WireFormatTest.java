@@ -94,7 +94,6 @@ class WireFormatTest {
                             Arrays.copyOfRange(bytes, headerEnd, bytes.length),
                             new byte[] {4, 5});
             more[2] = (byte) (more[2] + 3);
-            more[3] |= (byte) 0x80;
 
             assertThat(Wire.decode(more)).isEqualTo(message);
         }
@@ -104,12 +103,26 @@ class WireFormatTest {
     }
 
     @Test
+    void aMarkOfALaterVersionIsSkipped() throws WireException {
+        byte[] bytes = ping();
+        byte[] more =
+                Bytes.concat(
+                        Arrays.copyOf(bytes, 4),
+                        new byte[] {0x40},
+                        Arrays.copyOfRange(bytes, 4, bytes.length));
+        more[2]++;
+        more[3] |= (byte) 0x80;
+
+        assertThat(Wire.decode(more)).isEqualTo(Wire.decode(bytes));
+    }
+
+    @Test
     void aHeaderLongerThanItsMessageIsRefused() {
         byte[] bytes = ping();
         bytes[2]++;
 
         assertThatThrownBy(() -> Wire.decode(bytes))
-                .hasMessage("a header has at most 51 bytes, not 52, at byte 2");
+                .hasMessage("a header has at most 54 bytes, not 55, at byte 2");
     }
 
     @Test

@@ -40,7 +40,7 @@ public final class Placement {
         this.spec = spec;
         this.view = view;
         fitness = Maps.toMap(spec.servers(), server -> fitness(spec, view, server));
-        up = only(spec.servers(), server -> view.isUp(server) && !mustRelease(server));
+        up = only(spec.servers(), server -> view.isAvailable(server) && !mustRelease(server));
     }
 
     private boolean mustRelease(ServerId server) {
@@ -87,6 +87,9 @@ public final class Placement {
         if (!view.isUp(server)) {
             return view.stateOf(server)
                     .map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
+        }
+        if (!view.isAvailable(server)) {
+            return Optional.of("leaving");
         }
         if (group.blockingConstraint(server).isPresent()) {
             return group.blockingConstraint(server)

@@ -138,6 +138,11 @@ public final class Plan {
                 .collect(ImmutableSet.toImmutableSet());
     }
 
+    /** Index of a group of this plan. It is the same on all servers. */
+    public int indexOf(PlacedGroup placed) {
+        return groups.keySet().asList().indexOf(placed.name());
+    }
+
     /** Finds the group of a datum. */
     public Optional<PlacedGroup> find(DatumName name) {
         return byDatum.get(name.datum()).stream()
