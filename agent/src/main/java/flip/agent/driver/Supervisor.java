@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import com.google.common.collect.Comparators;
 import flip.agent.driver.ResidentProgram.Demand;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.os.TextSanitizer;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Supervisor<P extends ResidentProgram> implements DriverProcess.Listener {
     private static final long VERSION = 1;
+
+    /** Most time for a hello, as a multiple of the time that the first process gets. */
+    private static final int MAX_HELLO_FACTOR = 16;
 
     /** Most lines in a second that no protocol has. A process that writes more is replaced. */
     private static final int MAX_UNKNOWN_LINES = 1000;
@@ -63,6 +67,12 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
      * so again and again, and has no limit while it does.
      */
     private long helloNanos;
+
+    /**
+     * Time that the next process gets for its hello. It doubles after each miss, or a slow program
+     * would never start.
+     */
+    private Duration helloTimeout;
 
     /** How often the process has said that it waits. */
     private int waits;
@@ -108,6 +118,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         this.threads = threads;
         output = new DriverLog(name);
         this.timeouts = timeouts;
+        helloTimeout = timeouts.hello();
         nextStep = new Deadline(threads, this::step);
     }
 
@@ -156,8 +167,16 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
                                     ? "%s has not said hello within %d ms: see whether it is one"
                                     : "%s waited for its former process, and has said nothing for"
                                             + " %d ms")
-                            .formatted(name, (waits == 0 ? 1 : 2) * timeouts.hello().toMillis()),
+                            .formatted(
+                                    name,
+                                    waits == 0
+                                            ? helloTimeout.toMillis()
+                                            : 2 * timeouts.hello().toMillis()),
                     false);
+            helloTimeout =
+                    Comparators.min(
+                            helloTimeout.multipliedBy(2),
+                            timeouts.hello().multipliedBy(MAX_HELLO_FACTOR));
         }
         program.due(now, trouble).forEach(order -> carryOut(order, now));
         Demand need = program.demand();
@@ -298,7 +317,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         phase = Phase.STARTING;
         trouble = name + " has not said hello";
         waits = 0;
-        helloNanos = System.nanoTime() + timeouts.hello().toNanos();
+        helloNanos = System.nanoTime() + helloTimeout.toNanos();
         step();
     }
 

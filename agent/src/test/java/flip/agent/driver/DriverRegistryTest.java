@@ -286,6 +286,16 @@ class DriverRegistryTest {
     }
 
     @Test
+    void aDriverThatStartsSlowlyGetsMoreTimeAtItsNextStart() throws IOException {
+        hurry();
+        fake.with("late", "");
+
+        fake.drivers.use(Set.of(FakeDriver.NAME), TIMEOUT);
+
+        fake.awaitHeard("clock");
+    }
+
+    @Test
     void aDriverOfAnotherVersionIsEnded() throws IOException {
         fake.with("version", "2");
 

@@ -37,6 +37,7 @@ public final class FakeDriver implements AutoCloseable {
             pwd -P >"$here/folder"
             [ ! -e "$here/mute" ] || read -r line
             [ ! -e "$here/broken" ] || exit 3
+            [ ! -e "$here/late" ] || sleep 0.7
             [ ! -e "$here/waits" ] || for i in $(seq 40); do echo waiting 4711; sleep 0.1; done
             [ ! -e "$here/waited" ] || { echo waiting 4711; read -r line; }
             echo "hello $(cat "$here/version" 2>/dev/null || echo 1) kernel_lease=none$(sed 's/^/ /' "$here/words" 2>/dev/null)"
