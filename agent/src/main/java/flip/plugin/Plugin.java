@@ -8,9 +8,9 @@ import java.util.Optional;
  * Code of your own that runs in the agent. A plugin implements one or more of the nested
  * interfaces, and is found by {@link java.util.ServiceLoader} under this one.
  *
- * <p>Each call has a thread of its own, and a time limit. A plugin that throws is switched off
- * until the agent restarts. A call that exceeds the limit is interrupted, and its plugin is
- * switched off until the call returns.
+ * <p>Each call has a thread of its own, and a time limit. A check that throws or hangs has failed.
+ * A driver or listener that throws is switched off until the agent restarts. A call that exceeds
+ * the limit is interrupted, and its plugin is switched off until the call returns.
  */
 public interface Plugin {
     /** Name in the configuration: letters, digits, underscores and hyphens. */

@@ -58,7 +58,7 @@ final class RunningCheck {
             if (unprepared.isPresent()) {
                 return unprepared;
             }
-            // A plugin that hangs is switched off, and does not make the server unfit.
+            // Plugins enforces the timeout itself, and starts no call beside one that hangs.
             return check.kind() == HealthCheck.Kind.PLUGIN
                     ? attempt.get()
                     : Threads.callWithTimeout(check.timeout(), this::tryOnce);

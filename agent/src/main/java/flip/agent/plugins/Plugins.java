@@ -37,9 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The plugins of this host. One that throws is switched off until the agent restarts. One that
- * hangs is switched off until its call returns, because the network may have been the cause.
- * Thread-safe.
+ * The plugins of this host. A driver or listener that throws is switched off until the agent
+ * restarts. One that hangs is switched off until its call returns, because the network may have
+ * been the cause. Thread-safe.
  */
 public final class Plugins {
     /** Time to load a jar, and for a call of a listener. */
@@ -138,16 +138,28 @@ public final class Plugins {
                 : Optional.of("no plugin has the check " + name + ": put its jar into plugins_dir");
     }
 
-    /** Runs a health check. One that is switched off does not fail. */
+    /** Runs a health check. It also fails if it hangs, throws, or its plugin is switched off. */
     public Optional<String> failure(String name, String system, Duration limit) {
         if (!(byName.get(name) instanceof Plugin.Check check)) {
             return whyNotCheck(name);
         }
         // A slow target must not switch off the driver of the same plugin.
         String part = name + " (check)";
-        return off.containsKey(name) || isOff(part)
-                ? Optional.empty()
-                : call(part, limit, () -> check.failure(system)).flatMap(it -> it);
+        if (off.containsKey(name)) {
+            return Optional.of(off.get(name));
+        }
+        Optional<Optional<String>> answer =
+                isOff(part) ? Optional.empty() : call(part, limit, () -> tryCheck(check, system));
+        return answer.orElse(Optional.of("no answer within " + limit.toMillis() + " ms"));
+    }
+
+    /** An exception costs only this try. Otherwise the server would be unfit until its restart. */
+    private static Optional<String> tryCheck(Plugin.Check check, String system) {
+        try {
+            return Objects.requireNonNull(check.failure(system), "it returned null");
+        } catch (RuntimeException | Error e) {
+            return Optional.of("it threw " + TextSanitizer.printable(e.toString()));
+        }
     }
 
     public boolean isAnyListener() {

@@ -89,12 +89,12 @@ class PluginsTest {
                         }));
         plugins.add("good", new Doing("good", () -> Optional.of("cold")));
 
-        assertThat(plugins.failure("bad", "web", TIMEOUT)).isEmpty();
+        assertThat(plugins.failure("bad", "web", TIMEOUT)).get().asString().contains("deep");
 
         assertThat(plugins.failure("good", "web", TIMEOUT)).contains("cold");
         assertThat(plugins.problems().toString())
-                .containsSubsequence(
-                        "bad (check) is switched off", "deep", "broken.jar is switched off");
+                .contains("broken.jar is switched off")
+                .doesNotContain("bad (check)");
     }
 
     /** Below a folder such as /tmp, that user could lead the link to any folder, at any time. */
@@ -142,7 +142,7 @@ class PluginsTest {
     }
 
     @Test
-    void aLateCheckIsOffOnlyUntilItsCallReturns() {
+    void aCheckThatHangsFailsUntilItsCallReturns() {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
         AtomicInteger calls = new AtomicInteger();
         Plugins plugins = Plugins.load(folder);
@@ -152,8 +152,8 @@ class PluginsTest {
                         "slow",
                         () -> calls.incrementAndGet() == 1 ? answer.join() : Optional.of("cold")));
 
-        assertThat(plugins.failure("slow", "web", TIMEOUT)).isEmpty();
-        assertThat(plugins.failure("slow", "web", TIMEOUT)).isEmpty();
+        assertThat(plugins.failure("slow", "web", TIMEOUT)).isPresent();
+        assertThat(plugins.failure("slow", "web", TIMEOUT)).isPresent();
         assertThat(plugins.problems()).singleElement().asString().contains("while a call hangs");
         answer.complete(Optional.empty());
 
@@ -167,7 +167,7 @@ class PluginsTest {
         Plugins plugins = Plugins.load(folder);
         plugins.add("slow", new Doing("slow", answer::join));
 
-        assertThat(plugins.failure("slow", "web", TIMEOUT)).isEmpty();
+        assertThat(plugins.failure("slow", "web", TIMEOUT)).isPresent();
         answer.complete(Optional.empty());
 
         assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
