@@ -50,6 +50,7 @@ public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
                                 AddressSystems addresses = new AddressSystems(fields, servers);
                                 addresses.check();
                                 clusterSpec.ifPresent(addresses::checkGuard);
+                                clusterSpec.ifPresent(it -> HealthTargets.check(fields, it));
                             }
                             return clusterSpec.filter(it -> !problems.hasErrors());
                         })

@@ -210,6 +210,7 @@ public final class ConfigurationFile {
         AddressSystems addresses = new AddressSystems(file, entries);
         addresses.check();
         clusterSpec.ifPresent(addresses::checkGuard);
+        clusterSpec.ifPresent(it -> HealthTargets.check(file, it));
         if (problems.hasErrors()
                 || found.isEmpty()
                 || clusterSpec.isEmpty()

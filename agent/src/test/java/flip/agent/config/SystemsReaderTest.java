@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,5 +106,39 @@ class SystemsReaderTest {
     void aLikelyMistakeInAConfigThatBothReadIsAWarning() {
         assertThat(Fixtures.problems(file(DRIVER + ", 'change': 'own'", "$datum", "'prefx': 24")))
                 .contains("warning: ", "Did you mean \"prefix\"?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'http': 'http://10.0.0.1/ok'",
+                "'tcp': '[2001:DB8:0::2]:80'",
+                "'ping': '10.0.0.1'"
+            })
+    void aHealthCheckOfTheMovingAddressIsRefused(String check) {
+        for (String tool : List.of(DRIVER, "'alive': 'own', 'down': 'own'")) {
+            assertThat(Fixtures.problems(file(tool + ", 'health': [{" + check + "}]")))
+                    .contains("error: ", "moves with system ip");
+        }
+    }
+
+    @Test
+    void aCommandThatNamesTheMovingAddressGetsAWarning() {
+        assertThat(
+                        Fixtures.problems(
+                                file(
+                                        DRIVER
+                                                + ", 'health': [{'command': 'curl http://10.0.0.1:80/'}]")))
+                .contains("warning: ", "moves with system ip");
+    }
+
+    @Test
+    void aHealthCheckMayAimAtAnotherAddress() {
+        assertThat(
+                        Fixtures.problems(
+                                file(
+                                        DRIVER
+                                                + ", 'health': [{'http': 'http://10.0.0.11/10.0.0.1'}]")))
+                .isEmpty();
     }
 }
