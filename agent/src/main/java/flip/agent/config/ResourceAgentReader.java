@@ -6,6 +6,7 @@ import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
+import flip.systems.catalog.Datum;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import java.util.Optional;
@@ -36,8 +37,13 @@ public final class ResourceAgentReader {
     public static Set<Boolean> kernelLeases(SystemSpec spec) {
         return spec.groups().stream()
                 .flatMap(group -> group.data().stream())
-                .map(datum -> "true".equals(datum.environment().get(VARIABLE)))
+                .map(ResourceAgentReader::isLeased)
                 .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Tells whether a datum has {@code kernel_lease} on this server. */
+    public static boolean isLeased(Datum datum) {
+        return "true".equals(datum.environment().get(VARIABLE));
     }
 
     /**

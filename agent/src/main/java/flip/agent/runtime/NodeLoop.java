@@ -60,6 +60,7 @@ public final class NodeLoop implements World {
     private final HealthChecks health;
     private final Hooks hooks;
     private final MoveLogger moves;
+    private final SlowReleases slowReleases;
     private final KeyMessageHandler keyMessages;
     private final Inbox inbox;
     private final NodeTimer timer;
@@ -99,6 +100,7 @@ public final class NodeLoop implements World {
         this.clock = clock;
         this.clusterSpec = settings.clusterSpec();
         this.addresses = addresses;
+        this.slowReleases = new SlowReleases(settings.dataDir());
         this.unsafe = nodeServices.unsafe(settings);
         this.driverAdapter =
                 new DriverAdapter(nodeServices.drivers(), settings, clock, node::leaseUntil);
@@ -180,6 +182,10 @@ public final class NodeLoop implements World {
 
     boolean isLeased() {
         return node.leaseUntil().isAfter(clock.now());
+    }
+
+    SlowReleases slowReleases() {
+        return slowReleases;
     }
 
     NoticeLogger notices() {
@@ -355,6 +361,7 @@ public final class NodeLoop implements World {
     public void run(Run run) {
         inbox.runBegins();
         watchAdapter.begins(run);
+        slowReleases.begins(run);
         hooks.begins(run);
         starter.run(run);
     }
@@ -419,6 +426,7 @@ public final class NodeLoop implements World {
         nodeServices.agreed().accept(clusterSpec);
         driverAdapter.use(clusterSpec);
         watchAdapter.use(clusterSpec);
+        slowReleases.use(clusterSpec);
         duplicateDetector.use(clusterSpec);
         hostMonitor.ifPresent(look -> look.use(found));
         health.use(clusterSpec);
@@ -436,6 +444,7 @@ public final class NodeLoop implements World {
                 hostMonitor.ifPresent(HostMonitor::scheduleScan);
             }
             watchAdapter.ended(end.run(), end.runOutcome());
+            slowReleases.ended(end.run(), end.runOutcome());
             hooks.ended(end.run(), end.runOutcome());
         }
     }

@@ -2,6 +2,7 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import flip.agent.address.AddressWatch;
 import flip.agent.address.HostMonitor;
 import flip.agent.config.Settings;
@@ -177,15 +178,17 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Sentences for an operator who need not act: claims of other hosts go unnoticed here, or flip
-     * will take over an address that is in use. Only on the event loop.
+     * Warnings for the status: unnoticed claims of other hosts, addresses in use, slow releases.
+     * Only on the event loop.
      */
     public List<String> warnings() {
         Stream<String> inUse =
                 node.view().isFormed()
                         ? Stream.of()
                         : present.stream().map(name -> name + IN_USE_BEFORE);
-        return Stream.concat(watch.problem().stream(), inUse).toList();
+        return Streams.concat(
+                        watch.problem().stream(), inUse, node.slowReleases().warnings().stream())
+                .toList();
     }
 
     /** Problems of this host that the node does not see. */
@@ -233,6 +236,7 @@ public final class RunningNode implements AutoCloseable {
         stop();
         endpoint.close();
         addresses.close();
+        node.slowReleases().close();
         boolean done = node.disk().close(FINAL_WRITE_TIMEOUT);
         log.debug("the last state {}", done ? "is on the disk" : "could not be written");
     }

@@ -1,0 +1,179 @@
+package flip.agent.runtime;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.config.ResourceAgentReader;
+import flip.agent.disk.DataDirException;
+import flip.agent.disk.SideFile;
+import flip.agent.os.Threads;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Data whose last {@code down} took longer than {@code guard}. After a cut, two servers would hold
+ * them (I3). The list is kept in data_dir, because most releases happen when the agent stops.
+ *
+ * <p>Only on the event loop, except for the constructor and {@link #close}.
+ */
+final class SlowReleases implements AutoCloseable {
+    private static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Logger log = LoggerFactory.getLogger(SlowReleases.class);
+
+    /** One line for each datum: system, datum and milliseconds, with tabs between them. */
+    private final SideFile file;
+
+    private final ExecutorService writer = Threads.scheduler("flip-releases");
+    private final AtomicBoolean isWritePending = new AtomicBoolean();
+    private final Map<DatumName, Duration> slow = new ConcurrentSkipListMap<>();
+    private final Map<Long, Run> runs = new HashMap<>();
+
+    /** Data that were really acquired. A quick {@code down} of any other proves nothing. */
+    private final Set<DatumName> acquired = new HashSet<>();
+
+    private ImmutableSet<DatumName> relyingOnDown = ImmutableSet.of();
+    private Duration guard = Duration.ZERO;
+
+    SlowReleases(Path dataDir) {
+        file = new SideFile(dataDir.resolve("slow-releases"));
+        try {
+            file.read().ifPresent(text -> text.lines().forEach(this::load));
+        } catch (DataDirException e) {
+            log.warn("{}", e.getMessage());
+        }
+    }
+
+    private void load(String line) {
+        List<String> fields = Splitter.on('\t').splitToList(line);
+        Long millis = fields.size() == 3 ? Longs.tryParse(fields.get(2)) : null;
+        if (millis == null) {
+            log.warn("{} has a damaged line, which is ignored", file.path());
+        } else {
+            slow.put(new DatumName(fields.get(0), fields.get(1)), Duration.ofMillis(millis));
+        }
+    }
+
+    /** Takes the configuration in force, and forgets what is harmless under it. */
+    void use(ClusterSpec spec) {
+        guard = spec.configuration().timing().guard();
+        relyingOnDown =
+                spec.systems().values().stream()
+                        .flatMap(SlowReleases::relyingOnDown)
+                        .collect(ImmutableSet.toImmutableSet());
+        if (slow.entrySet().removeIf(it -> !isTooSlow(it.getKey(), it.getValue()))) {
+            scheduleWrite();
+        }
+    }
+
+    void begins(Run run) {
+        runs.put(run.id(), run);
+    }
+
+    void ended(long id, RunOutcome outcome) {
+        Run run = runs.remove(id);
+        if (run == null) {
+            return;
+        }
+        DatumName name = new DatumName(run.system(), run.datum());
+        boolean succeeded = outcome instanceof RunOutcome.Succeeded;
+        if (run.verb() == Verb.ALIVE) {
+            if (succeeded) {
+                acquired.add(name);
+            }
+        } else if (acquired.remove(name)) {
+            if (isTooSlow(name, outcome.took())) {
+                if (slow.isEmpty()) { // Thousands may follow.
+                    log.warn("{}", warning(name, outcome.took()));
+                }
+                slow.put(name, outcome.took());
+                scheduleWrite();
+            } else if (succeeded && slow.remove(name) != null) {
+                scheduleWrite();
+            }
+        }
+    }
+
+    /** Jobs and addresses with a kernel lease stop in time, however long their release takes. */
+    private static Stream<DatumName> relyingOnDown(SystemSpec system) {
+        if (system.policy() != SystemSpec.NoQuorumPolicy.STOP
+                || system.kind() == SystemSpec.Kind.REPLICATE
+                || system.supervision().run().isPresent()) {
+            return Stream.of();
+        }
+        return system.groups().stream()
+                .flatMap(group -> group.data().stream())
+                .filter(datum -> !ResourceAgentReader.isLeased(datum))
+                .map(datum -> new DatumName(system.name(), datum.id()));
+    }
+
+    private boolean isTooSlow(DatumName name, Duration took) {
+        return took.compareTo(guard) > 0 && relyingOnDown.contains(name);
+    }
+
+    /** One warning for each system, about its slowest datum. */
+    List<String> warnings() {
+        Map<String, Map.Entry<DatumName, Duration>> slowest = new TreeMap<>();
+        slow.entrySet().stream()
+                .filter(it -> isTooSlow(it.getKey(), it.getValue()))
+                .sorted(Map.Entry.comparingByValue())
+                .forEachOrdered(it -> slowest.put(it.getKey().system(), it));
+        return slowest.values().stream().map(it -> warning(it.getKey(), it.getValue())).toList();
+    }
+
+    private String warning(DatumName name, Duration took) {
+        return "the last down of %s took %d ms, longer than the guard of %d ms: after a cut, two servers would hold it. Make down faster, or raise `guard`"
+                .formatted(name, took.toMillis(), guard.toMillis());
+    }
+
+    private void scheduleWrite() {
+        if (isWritePending.compareAndSet(false, true)) {
+            writer.execute(this::write);
+        }
+    }
+
+    private void write() {
+        isWritePending.set(false);
+        StringBuilder text = new StringBuilder();
+        slow.forEach(
+                (name, took) ->
+                        text.append(
+                                name.system()
+                                        + "\t"
+                                        + name.datum()
+                                        + "\t"
+                                        + took.toMillis()
+                                        + "\n"));
+        try {
+            file.write(text.toString());
+        } catch (DataDirException e) {
+            log.warn("{}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        writer.shutdown();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(writer, FINAL_WRITE_TIMEOUT)) {
+            log.warn("{} was not written: the disk does not answer", file.path());
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package flip.agent.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableSortedMap;
+import flip.agent.config.AgreedSpecReader;
+import flip.membership.protocol.ServerId;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Verb;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SlowReleasesTest {
+    private static final ClusterSpec SPEC = spec(100, "stop", false);
+
+    @TempDir private Path folder;
+
+    private static ClusterSpec spec(int guardMillis, String policy, boolean kernelLease) {
+        String text =
+                """
+                {"guard": %d, "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["s"]}},
+                 "cluster": {"system": {"s": {
+                   "driver": "own", "no_quorum_policy": "%s", "kernel_lease": %s, "data": ["1"]}}}}
+                """;
+        return new AgreedSpecReader(new ServerId("a"))
+                .read(text.formatted(guardMillis, policy, kernelLease));
+    }
+
+    private static void run(SlowReleases releases, Verb verb, int millis) {
+        Duration took = Duration.ofMillis(millis);
+        releases.begins(
+                new Run(
+                        1,
+                        "s",
+                        "1",
+                        verb,
+                        new ResourceAgent.Driver("own"),
+                        "{}",
+                        ImmutableSortedMap.of(),
+                        took,
+                        took));
+        releases.ended(1, new RunOutcome.Succeeded(took));
+    }
+
+    @Test
+    void onlyAQuickReleaseOfAHeldDatumEndsTheWarning() {
+        try (SlowReleases releases = new SlowReleases(folder)) {
+            releases.use(SPEC);
+            run(releases, Verb.ALIVE, 1);
+            run(releases, Verb.DOWN, 101);
+            run(releases, Verb.DOWN, 1);
+            assertThat(releases.warnings()).singleElement().asString().contains("101 ms");
+
+            run(releases, Verb.ALIVE, 500);
+            run(releases, Verb.DOWN, 100);
+            assertThat(releases.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aConfigurationThatDoesNotRelyOnTheReleaseEndsTheWarning() {
+        try (SlowReleases releases = new SlowReleases(folder)) {
+            for (ClusterSpec next :
+                    List.of(
+                            spec(200, "stop", false),
+                            spec(100, "freeze", false),
+                            spec(100, "stop", true))) {
+                releases.use(SPEC);
+                run(releases, Verb.ALIVE, 1);
+                run(releases, Verb.DOWN, 101);
+
+                releases.use(next);
+
+                assertThat(releases.warnings()).isEmpty();
+            }
+        }
+    }
+}
