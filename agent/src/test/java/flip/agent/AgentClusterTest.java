@@ -304,6 +304,52 @@ class AgentClusterTest {
                 .isInstanceOf(ReadResult.Refused.class);
     }
 
+    @Test
+    void aRemovalThatCostsRedundancyAsksFirst() {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+
+        int code =
+                Commands.run(
+                        new String[] {"server", "remove", "flip2", "-s", socket("flip")},
+                        (config, id) -> 0,
+                        writer,
+                        writer);
+
+        assertThat(code).isNotZero();
+        assertThat(output.toString()).contains("0 voters may fail, instead of 1", "--yes");
+        assertThat(flip("status", "-s", socket("flip")).out()).contains("tolerates 1 more failure");
+        assertThat(flip("server", "remove", "flip1", "--dry-run", "-s", socket("flip")).out())
+                .contains("system ip has no standby");
+        assertThat(flip("server", "remove", "flip2", "--yes", "-s", socket("flip")).code())
+                .isZero();
+        assertThat(flip("status", "-s", socket("flip")).out())
+                .contains("tolerates no more failures");
+    }
+
+    @Test
+    void theWarningOfASlowDownOutlastsARestart() throws IOException {
+        script("down", "if rm '" + folder + "/held/'\"$FLIP_SERVER-$1\"; then sleep 0.3; fi");
+        for (String id : List.of("flip", "flip1", "flip2")) {
+            write(id, 0, "\"192.168.0.1\"");
+            Files.writeString(
+                    file(id),
+                    Files.readString(file(id))
+                            .replace("\"type\": \"shard\"", "\"no_quorum_policy\": \"stop\""));
+        }
+        startAll();
+        awaitHeld("flip1-192.168.0.1");
+        awaitHealthy("flip1");
+
+        stop("flip1");
+        start("flip1");
+
+        awaitHeld("flip1-192.168.0.1");
+        assertThat(report("flip1").warnings()).anyMatch(it -> it.contains("longer than the guard"));
+    }
+
     private void startAll() {
         for (String id : List.of("flip", "flip1", "flip2")) {
             start(id);

@@ -11,6 +11,7 @@ import java.util.List;
  * @param undo command that takes it back; empty if there is none
  * @param differences a line for each value of the configuration that changes
  * @param moves data that get other owners
+ * @param warnings protection that the change takes away
  * @param complete false if the cluster has agreed, and some server has not acted on that yet
  */
 public record CommandResponse(
@@ -20,6 +21,7 @@ public record CommandResponse(
         String undo,
         List<String> differences,
         List<Moved> moves,
+        List<String> warnings,
         boolean complete) {
     /** A quorum has the change on its disks. */
     public static final String DONE = "done";

@@ -21,6 +21,7 @@ import java.util.Map;
  * @param settled highest epoch whose plan covers all that is held here
  * @param configurationVersion in force here
  * @param quorum how many voters there are, must agree, and are reached
+ * @param failuresTolerated how many more servers may fail, whichever they are, without an outage
  * @param lease whether this server may hold data
  * @param waitingFor why the server has not joined the cluster; empty once it has
  * @param servers by id
@@ -45,6 +46,7 @@ public record StatusReport(
         long settled,
         long configurationVersion,
         Quorum quorum,
+        int failuresTolerated,
         Lease lease,
         String waitingFor,
         Map<String, ServerReport> servers,

@@ -80,7 +80,18 @@ final class StatusTable {
                                 : textColors.bad(verdict))
                 + (report.phase().equals("running") ? "" : ", " + report.phase())
                 + (reached == servers ? ", all " + servers : ", " + reached + " of " + servers)
-                + " servers reached";
+                + " servers reached"
+                + (report.health() == Health.NO_QUORUM
+                        ? ""
+                        : ", tolerates " + failures(report.failuresTolerated()));
+    }
+
+    private static String failures(int count) {
+        return switch (count) {
+            case 0 -> "no more failures";
+            case 1 -> "1 more failure";
+            default -> count + " more failures";
+        };
     }
 
     private static String agreement(StatusReport report) {

@@ -137,6 +137,7 @@ public final class CommandExecutor {
         proposals.requireAgreeable(next);
         List<Move> moves = change.draft().moves(next);
         List<CommandResponse.Moved> moved = moved(moves, next);
+        List<String> warnings = Redundancy.losses(agreed.clusterSpec(), next);
         if (request.flag("dry_run")) {
             String message = "dry run: " + change.summary() + count(moves, next, "would move");
             return new CommandResponse(
@@ -146,6 +147,7 @@ public final class CommandExecutor {
                     "",
                     change.differences(),
                     moved,
+                    warnings,
                     true);
         }
         proposals.propose(agreed, next);
@@ -167,6 +169,7 @@ public final class CommandExecutor {
                 undo,
                 change.differences(),
                 moved,
+                warnings,
                 lagging.isEmpty());
     }
 
@@ -187,6 +190,7 @@ public final class CommandExecutor {
                         ? "nothing to do: " + message
                         : message + ", but " + String.join(", ", lagging),
                 "",
+                List.of(),
                 List.of(),
                 List.of(),
                 lagging.isEmpty());

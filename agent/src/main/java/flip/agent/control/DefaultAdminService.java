@@ -117,7 +117,8 @@ public final class DefaultAdminService implements AdminService {
                                 troubles,
                                 all,
                                 clusterSpec.configuration().file().version(),
-                                clusterSpec.revision().constraints()));
+                                clusterSpec.revision().constraints(),
+                                clusterSpec.systems().values()));
     }
 
     @Override

@@ -21,8 +21,10 @@ import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.Constraint;
+import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ public final class StatusReportBuilder {
      * @param warnings that last, such as those about the configuration
      * @param fileVersion {@code version} of the configuration in force
      * @param orders in force
+     * @param systems in force
      */
     public record AgentPart(
             StatusReport.AgentProcess agent,
@@ -58,7 +61,8 @@ public final class StatusReportBuilder {
             List<String> troubles,
             List<String> warnings,
             long fileVersion,
-            List<Constraint> orders) {}
+            List<Constraint> orders,
+            Collection<SystemSpec> systems) {}
 
     /** Builds the report. */
     public static StatusReport report(NodeStatus status, AgentPart agentPart) {
@@ -122,6 +126,8 @@ public final class StatusReportBuilder {
         problems.addAll(troubles);
         Map<String, Long> counters = new TreeMap<>(agentPart.counters());
         counters.put("contested", status.contested());
+        boolean paused =
+                agentPart.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
         return new StatusReport(
                 status.self().value(),
                 agentPart.agent(),
@@ -137,6 +143,7 @@ public final class StatusReportBuilder {
                 status.settled(),
                 agentPart.fileVersion(),
                 new Quorum(status.quorum(), status.reachedVoters(), status.voters()),
+                paused ? 0 : Redundancy.failuresTolerated(status, agentPart.systems()),
                 new Lease(status.leased(), status.leaseLeft().toMillis()),
                 status.waitingFor().orElse(""),
                 servers(status),

@@ -30,6 +30,7 @@ public final class Reports {
                 7,
                 0,
                 new StatusReport.Quorum(2, 2, 3),
+                0,
                 new StatusReport.Lease(true, 1_234),
                 "",
                 Map.of(

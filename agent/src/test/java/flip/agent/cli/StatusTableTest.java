@@ -33,7 +33,10 @@ class StatusTableTest {
     @Test
     void theFirstLineHasTheVerdictAndTheFirstTableTheData() {
         assertThat(shown().lines())
-                .startsWith("flip1: degraded, 1 of 2 servers reached", "  flip2 is down", "")
+                .startsWith(
+                        "flip1: degraded, 1 of 2 servers reached, tolerates no more failures",
+                        "  flip2 is down",
+                        "")
                 .anyMatch(line -> line.matches("SYSTEM +DATUM +BELONGS TO +HERE"))
                 .anyMatch(line -> line.matches("ip +192.168.0.1 +flip1 +failed +failed 2x: .*"));
         assertThat(
@@ -43,7 +46,7 @@ class StatusTableTest {
                                         "\"here\": \"failed\"",
                                         "\"here\": \"alive\"")
                                 .lines())
-                .startsWith("flip1: degraded, all 2 servers reached")
+                .startsWith("flip1: degraded, all 2 servers reached, tolerates no more failures")
                 .anyMatch(line -> line.matches("ip +192.168.0.1 +flip1 +held .*"));
     }
 

@@ -99,6 +99,7 @@ class StatusReportBuilderTest {
                         List.of(),
                         List.of(),
                         status.configurationVersion(),
+                        List.of(),
                         List.of()));
     }
 

@@ -79,7 +79,7 @@ class VoterChangeTest {
         long from = System.nanoTime();
         servers.remove(id);
 
-        fixture.ask(servers.last(), "server", "remove", id);
+        fixture.ask(servers.last(), "server", "remove", id, "--yes");
         awaitEven();
         fixture.agents().agent(id).signal(Daemon.TERM);
         assertThat(fixture.agents().agent(id).awaitEnd(ClusterExtension.TIMEOUT)).isTrue();

@@ -98,6 +98,7 @@ final class CommandClient {
     /** Prints what would change, and what would move. */
     void printPreview(CommandResponse answer) {
         if (json) {
+            printWarnings(answer);
             return;
         }
         TextColors colors = TextColors.ofOutput();
@@ -118,6 +119,11 @@ final class CommandClient {
         (table.isEmpty() ? List.of("Nothing moves.") : table.lines(colors, Terminal.columns()))
                 .forEach(out()::println);
         out().println();
+        printWarnings(answer);
+    }
+
+    private void printWarnings(CommandResponse answer) {
+        answer.warnings().forEach(it -> (json ? err() : out()).println("warning: " + it));
     }
 
     static String names(List<String> servers) {

@@ -25,7 +25,7 @@ public final class ConstraintCommands {
                 new Pause(),
                 new Resume(),
                 new DataCommand(),
-                new ServerCommand(),
+                ServerCommand.create(in),
                 new ApplyCommand(in),
                 new ConfigCommand(in),
                 new KeyCommand());

@@ -87,6 +87,7 @@ final class DrainCommand implements Callable<Integer> {
                             last.undo(),
                             List.of(),
                             preview.moves(),
+                            last.warnings(),
                             last.complete()));
         } catch (CliException e) {
             if (revision == preview.revision()) {

@@ -1,8 +1,13 @@
 package flip.agent.cli.cluster;
 
+import flip.agent.api.CommandResponse;
 import flip.agent.cli.common.CliException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -13,9 +18,16 @@ import picocli.CommandLine.Parameters;
         name = "server",
         description = {"Adds or removes a server."},
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ServerCommand.Add.class, ServerCommand.Remove.class},
         footer = {"  flip server add web3 10.0.0.4", "  flip server remove web1"})
 final class ServerCommand {
+    private ServerCommand() {}
+
+    /** Makes the command with its subcommands. They read the operator's answers from the stream. */
+    static CommandLine create(InputStream in) {
+        return new CommandLine(new ServerCommand())
+                .addSubcommand(new Add())
+                .addSubcommand(new Remove(in));
+    }
 
     @Command(
             name = "add",
@@ -73,7 +85,7 @@ final class ServerCommand {
             name = "remove",
             description = {
                 "Removes a server, running or not.",
-                "Its data go to the others, and the quorum shrinks with the voters."
+                "Its data go to the others, and the quorum shrinks with the voters. It asks first if the cluster would tolerate fewer failures."
             },
             footer = {"  flip server remove web1"})
     static final class Remove implements Callable<Integer> {
@@ -82,9 +94,25 @@ final class ServerCommand {
 
         @Mixin private CommandClient client = new CommandClient();
 
+        @Mixin private final ConfirmationPrompt consent;
+
+        Remove(InputStream in) {
+            consent = new ConfirmationPrompt(in);
+        }
+
         @Override
-        public Integer call() throws CliException {
-            return client.run("server remove", "server", server);
+        public Integer call() throws CliException, IOException {
+            Map<String, Object> request = CommandClient.request("server remove", "server", server);
+            CommandResponse preview = client.send(request, true);
+            if (client.isDryRun()) {
+                return client.print(preview);
+            }
+            if (!preview.warnings().isEmpty()) {
+                client.printPreview(preview);
+                consent.require("Remove " + server + "?");
+            }
+            request.put("revision", preview.revision());
+            return client.print(client.send(request, false));
         }
     }
 }
