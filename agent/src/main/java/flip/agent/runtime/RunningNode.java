@@ -47,6 +47,9 @@ public final class RunningNode implements AutoCloseable {
     /** Time for the disk to write the last state. */
     private static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The same before a switch to another cluster. A restart would only repeat the slow writes. */
+    private static final Duration SWITCH_WRITE_TIMEOUT = Duration.ofSeconds(20);
+
     /** Time for which status tells of an address that was missing. */
     private static final Duration WARNING_RETENTION = Duration.ofMinutes(1);
 
@@ -227,7 +230,7 @@ public final class RunningNode implements AutoCloseable {
      */
     public boolean stopAndFinishDisk() {
         stop();
-        return node.disk().close(FINAL_WRITE_TIMEOUT);
+        return node.disk().close(SWITCH_WRITE_TIMEOUT);
     }
 
     @Override
