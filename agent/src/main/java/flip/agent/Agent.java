@@ -176,6 +176,7 @@ final class Agent {
                             hooks,
                             plugins,
                             keys,
+                            commandExecutor.validator()::received,
                             stepRecorder,
                             broken,
                             clusterSpec -> {

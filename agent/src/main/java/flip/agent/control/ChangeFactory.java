@@ -38,6 +38,7 @@ final class ChangeFactory {
     private final Agreed agreed;
     private final String author;
     private final HostValidator host;
+    private final ClusterValidator validator;
     private final ClusterKeys keys;
     private final DocumentDraft draft;
 
@@ -46,11 +47,13 @@ final class ChangeFactory {
             Agreed agreed,
             String author,
             HostValidator host,
+            ClusterValidator validator,
             ClusterKeys keys) {
         this.request = request;
         this.agreed = agreed;
         this.author = author;
         this.host = host;
+        this.validator = validator;
         this.keys = keys;
         draft = new DocumentDraft(agreed.clusterSpec(), agreed.view());
     }
@@ -165,7 +168,8 @@ final class ChangeFactory {
             ConfigEdit edit, long leastVersion, String summary, String undo, String hint) {
         long version = Math.max(agreed.fileVersion() + 1, leastVersion);
         ClusterSpec next = checked("the new configuration", edit.version(version).text());
-        host.whyNotOffered(agreed.clusterSpec(), next)
+        validator
+                .validate(agreed, next)
                 .ifPresent(
                         why -> {
                             throw new IllegalArgumentException("the new configuration " + why);

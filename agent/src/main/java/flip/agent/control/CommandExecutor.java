@@ -50,6 +50,7 @@ public final class CommandExecutor {
     private final ClusterAccess cluster;
     private final ProposalSubmitter proposals;
     private final HostValidator host;
+    private final ClusterValidator validator;
     private final ClusterKeys keys;
     private final ConfigReconciler configReconciler;
     private final Path file;
@@ -76,14 +77,24 @@ public final class CommandExecutor {
         this.keys = keys;
         this.arrivalTimeout = arrivalTimeout;
         proposals = new ProposalSubmitter(cluster);
+        validator = new ClusterValidator(host, cluster);
         configReconciler =
                 new ConfigReconciler(
-                        new LocalConfigFile(file, host.settings()), host, cluster, proposals, keys);
+                        new LocalConfigFile(file, host.settings()),
+                        host,
+                        validator,
+                        cluster,
+                        proposals,
+                        keys);
     }
 
     /** Maker of the changes that no command asks for. */
     public ConfigReconciler configReconciler() {
         return configReconciler;
+    }
+
+    public ClusterValidator validator() {
+        return validator;
     }
 
     public ConfigReport config() {
@@ -129,7 +140,8 @@ public final class CommandExecutor {
             throw proposals.overtaken(agreed);
         }
         proposals.requireAgreeable(agreed.clusterSpec());
-        PlannedChange change = new ChangeFactory(request, agreed, author, host, keys).make();
+        PlannedChange change =
+                new ChangeFactory(request, agreed, author, host, validator, keys).make();
         if (change.isEmpty()) {
             return unchanged(request, agreed, change);
         }

@@ -50,6 +50,7 @@ public final class ConfigReconciler implements AutoCloseable {
 
     private final LocalConfigFile ownFile;
     private final HostValidator host;
+    private final ClusterValidator validator;
     private final ClusterAccess cluster;
     private final ProposalSubmitter proposals;
     private final ClusterKeys keys;
@@ -67,11 +68,13 @@ public final class ConfigReconciler implements AutoCloseable {
     ConfigReconciler(
             LocalConfigFile ownFile,
             HostValidator host,
+            ClusterValidator validator,
             ClusterAccess cluster,
             ProposalSubmitter proposals,
             ClusterKeys keys) {
         this.ownFile = ownFile;
         this.host = host;
+        this.validator = validator;
         this.cluster = cluster;
         this.proposals = proposals;
         this.keys = keys;
@@ -193,7 +196,11 @@ public final class ConfigReconciler implements AutoCloseable {
         }
         Optional<String> why =
                 ownFile.whyStale(file, agreed)
-                        .or(() -> host.whyNotOffered(agreed.clusterSpec(), file));
+                        .or(
+                                () ->
+                                        cluster.whyNot(agreed.clusterSpec()).isEmpty()
+                                                ? validator.validate(agreed, file)
+                                                : host.whyNotOffered(agreed.clusterSpec(), file));
         if (why.isPresent()) {
             refuse(why.get());
             return true;

@@ -1,5 +1,6 @@
 package flip.agent.control;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import flip.agent.config.ConfigEdit;
@@ -15,7 +16,9 @@ import flip.agent.script.ScriptResolver.Found;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -42,8 +45,8 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
                 Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
         if (!interfaces.isEmpty()) {
             return Optional.of(
-                    "names the interface %s, which this host does not have, and is refused: nothing changes. For this server alone, write another one in `servers.%s.config`"
-                            .formatted(String.join(", ", interfaces), self()));
+                    "names the interface %s, which %s does not have, and is refused: nothing changes. For that server alone, write another one in `servers.%s.config`"
+                            .formatted(String.join(", ", interfaces), self(), self()));
         }
         Set<String> paths = ProgramAllowlist.pathsIn(next);
         paths.removeAll(ProgramAllowlist.pathsIn(settings.clusterSpec()));
@@ -53,10 +56,16 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
             return Optional.of(
                     "names "
                             + String.join(", ", paths)
-                            + ", and is refused: first list it in \"programs\" on every server, and restart the agents");
+                            + ", and is refused by "
+                            + self()
+                            + ": first list it in \"programs\" on every server, and restart the agents");
         }
         Set<String> missing = Sets.difference(missingPrograms(next), missingPrograms(before));
-        return Optional.of("is refused, and nothing changes: " + String.join("; ", missing))
+        return Optional.of(
+                        "is refused by "
+                                + self()
+                                + ", and nothing changes: "
+                                + String.join("; ", missing))
                 .filter(it -> !missing.isEmpty());
     }
 
@@ -72,14 +81,25 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
     private ImmutableSet<String> missingPrograms(ClusterSpec of) {
         return of.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self()))
-                .map(SystemSpec::supervision)
-                .flatMap(it -> it.programs().stream())
+                .flatMap(HostValidator::programsOf)
                 .flatMap(
                         it ->
                                 programs.apply(it) instanceof Found.Missing nothing
                                         ? Stream.of(nothing.reason())
                                         : Stream.empty())
                 .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private static Stream<Program> programsOf(SystemSpec spec) {
+        Stream<Program> scripts =
+                Stream.of(Verb.values())
+                        .map(spec.resourceAgent()::name)
+                        .filter(
+                                name ->
+                                        !name.equals(ResourceAgent.JOBS)
+                                                && !name.startsWith(ResourceAgent.PLUGIN))
+                        .map(name -> new Program(ImmutableList.of(name)));
+        return Stream.concat(scripts, spec.supervision().programs().stream());
     }
 
     private SideFile before(long revision) {

@@ -53,7 +53,7 @@ public interface ClusterAccess {
     /** Servers that are up, and have not said that they act on the view of that epoch. */
     List<ServerId> behind(long epoch);
 
-    /** Sends a message about keys, past the node. */
+    /** Sends a message about keys or validation, past the node. */
     void send(ServerId to, Message.Body body);
 
     void useKeys(KeyRing keys);

@@ -121,7 +121,7 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public void send(ServerId to, Message.Body body) {
-        submit(present -> present.node().keyMessages().send(to, body));
+        submit(present -> present.node().controlMessages().send(to, body));
     }
 
     @Override

@@ -61,7 +61,7 @@ public final class NodeLoop implements World {
     private final Hooks hooks;
     private final MoveLogger moves;
     private final SlowReleases slowReleases;
-    private final KeyMessageHandler keyMessages;
+    private final ControlMessageHandler controlMessages;
     private final Inbox inbox;
     private final NodeTimer timer;
     private final ClockJumpDetector clockJumpDetector;
@@ -114,8 +114,8 @@ public final class NodeLoop implements World {
         HookContext access = nodeServices.access(settings.self(), this, moves::plan);
         this.health = new HealthChecks(access);
         this.hooks = new Hooks(access);
-        this.keyMessages =
-                nodeServices.keyMessages(settings.self(), this::clusterSpec, this::transmit);
+        this.controlMessages =
+                nodeServices.controlMessages(settings.self(), this::clusterSpec, this::transmit);
         this.recorded = nodeServices.stepRecorder().recorded(this);
         this.disk =
                 new DiskWriter(
@@ -161,7 +161,7 @@ public final class NodeLoop implements World {
                 () -> {
                     try {
                         Message message = Wire.decode(payload);
-                        if (endpoint.isEmpty() || keyMessages.take(message)) {
+                        if (endpoint.isEmpty() || controlMessages.take(message)) {
                             return;
                         }
                         if (way == PayloadReceiver.Transport.DATAGRAM) {
@@ -192,8 +192,8 @@ public final class NodeLoop implements World {
         return notices;
     }
 
-    KeyMessageHandler keyMessages() {
-        return keyMessages;
+    ControlMessageHandler controlMessages() {
+        return controlMessages;
     }
 
     /** Status of the node. Only on the event loop. */

@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param programs for checks, hooks and jobs
  * @param plugins of this host
  * @param keys of this server
+ * @param validator takes the messages about validation; must not block
  * @param stepRecorder of the node
  * @param broken gets the cause when an invariant is broken; does not return
  * @param agreed gets each cluster spec under which data may be held here
@@ -39,6 +40,7 @@ public record NodeServices(
         ProgramRunner programs,
         Plugins plugins,
         KeyService keys,
+        BiConsumer<ServerId, Message.Body> validator,
         StepRecorder stepRecorder,
         Consumer<Throwable> broken,
         Consumer<ClusterSpec> agreed) {
@@ -47,10 +49,10 @@ public record NodeServices(
         return new HookContext(self, loop::execute, loop::submit, plans, programs, plugins);
     }
 
-    KeyMessageHandler keyMessages(
+    ControlMessageHandler controlMessages(
             ServerId self, Supplier<ClusterSpec> inForce, BiConsumer<ServerId, Message> send) {
-        return new KeyMessageHandler(
-                self, keys, () -> inForce.get().configuration().roster(), send);
+        return new ControlMessageHandler(
+                self, keys, validator, () -> inForce.get().configuration().roster(), send);
     }
 
     /** Reasons why this server forms no new cluster: those of its file, or else a stored key. */

@@ -101,7 +101,7 @@ class ConfigReloaderTest {
                                                     .problems()
                                                     .toString()
                                                     .contains(
-                                                            "names the interface nosuch0, which this host does not have"));
+                                                            "names the interface nosuch0, which a does not have"));
                 });
     }
 

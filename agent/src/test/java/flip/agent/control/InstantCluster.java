@@ -127,6 +127,11 @@ final class InstantCluster implements ClusterAccess {
 
     @Override
     public synchronized void send(ServerId to, Message.Body body) {
+        if (body instanceof Message.ValidationRequest request) {
+            commandExecutor
+                    .validator()
+                    .received(to, new Message.ValidationResult(request.nonce(), ""));
+        }
         others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets, TIMEOUT))
                 .received(settings.self(), body)
                 .ifPresent(answer -> keys.received(to, answer));

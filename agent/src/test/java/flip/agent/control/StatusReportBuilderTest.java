@@ -257,7 +257,9 @@ class StatusReportBuilderTest {
                         "flip1 does not have all of its data yet",
                         "flip1 reaches another server only through a third: a link is cut",
                         "flip1 has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it",
-                        "flip1 cannot write to its disk: its vote is missing");
+                        "flip1 cannot write to its disk: its vote is missing",
+                        "flip1 has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers",
+                        "flip1 is leaving, and still releases data");
     }
 
     @Test

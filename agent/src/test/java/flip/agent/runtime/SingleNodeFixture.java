@@ -128,6 +128,7 @@ public final class SingleNodeFixture {
                             new ProgramRunner(scripts, settings, file()),
                             plugins,
                             new ClusterKeys(settings, link),
+                            (from, body) -> {},
                             stepRecorder,
                             broken::add,
                             clusterSpec -> {

@@ -28,8 +28,7 @@ class SecurityTest {
         evil.system("evil", "/usr/bin/touch", "/usr/bin/touch", "captured");
         evil.server("flip").getAsJsonArray("systems").add("evil");
 
-        stop("flip2");
-        fixture.agents().start("flip2", "flip2", evil);
+        imposeOnFlip(evil);
         awaitLine(fixture.agents().agent("flip"), "evil/captured.*does not offer /usr/bin/touch");
         fixture.crash("flip");
         fixture.host("flip").boot();
@@ -48,8 +47,7 @@ class SecurityTest {
                 .add("config", next.system(ClusterFile.SYSTEM).get("config"));
         next.server("flip").getAsJsonArray("systems").add("more");
 
-        stop("flip2");
-        fixture.agents().start("flip2", "flip2", next);
+        imposeOnFlip(next);
 
         awaitLine(fixture.agents().agent("flip"), "alive of more/.*does not offer /usr/bin/true");
         assertThat(fixture.lab().timeline().holders("192.168.0.9")).isEmpty();
@@ -265,6 +263,15 @@ class SecurityTest {
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         awaitLine(owner, "released|nothing to release");
         fixture.assertNeverOnTwoSince(begun);
+    }
+
+    /** Puts a file in force while flip cannot refuse it. A captured server would not ask first. */
+    private void imposeOnFlip(ClusterFile file) {
+        stop("flip");
+        stop("flip2");
+        fixture.agents().start("flip2", "flip2", file);
+        fixture.awaitStatus("flip1", status -> status.configurationVersion() == 1);
+        fixture.agents().start("flip");
     }
 
     private void stop(String host) {

@@ -148,6 +148,24 @@ public record Message(Header header, Body body) {
         }
     }
 
+    // Validation (docs/internals/design.md, "Changes"). The agent handles these itself.
+
+    /**
+     * Asks whether a configuration can work on the host of the receiver. The answer repeats the
+     * random number.
+     */
+    public record ValidationRequest(long nonce, String text) implements Body {}
+
+    /**
+     * Answers a {@link ValidationRequest}.
+     *
+     * @param refusal reason why the configuration cannot work there; empty if it can
+     */
+    public record ValidationResult(long nonce, String refusal) implements Body {
+        /** Longest reason, in bytes of UTF-8. */
+        public static final int MAX_REFUSAL_BYTES = 1500;
+    }
+
     // Recovery by an operator (docs/internals/design.md, "When the quorum is lost").
 
     /**

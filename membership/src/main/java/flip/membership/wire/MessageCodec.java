@@ -31,6 +31,8 @@ final class MessageCodec {
     private static final int CONTACTS = 16;
     private static final int KEYS_WANTED = 17;
     private static final int KEYS_OFFERED = 18;
+    private static final int VALIDATION_REQUEST = 19;
+    private static final int VALIDATION_RESULT = 20;
 
     /** Longest key in bytes. No configuration file is longer. */
     private static final int MAX_KEY_LENGTH = 4 * 1024 * 1024;
@@ -109,6 +111,10 @@ final class MessageCodec {
             return KEYS_WANTED;
         } else if (body instanceof Message.KeysOffered) {
             return KEYS_OFFERED;
+        } else if (body instanceof Message.ValidationRequest) {
+            return VALIDATION_REQUEST;
+        } else if (body instanceof Message.ValidationResult) {
+            return VALIDATION_RESULT;
         } else if (body instanceof Message.Unknown unknown) {
             return unknown.kind();
         }
@@ -158,6 +164,12 @@ final class MessageCodec {
         } else if (body instanceof Message.KeysOffered offered) {
             out.fixed(offered.nonce());
             KEYS.write(out, offered.secrets());
+        } else if (body instanceof Message.ValidationRequest request) {
+            out.fixed(request.nonce());
+            out.text(request.text(), MAX_CONFIGURATION);
+        } else if (body instanceof Message.ValidationResult result) {
+            out.fixed(result.nonce());
+            out.text(result.refusal(), Message.ValidationResult.MAX_REFUSAL_BYTES);
         } else if (body instanceof Message.RecoveryAsked asked) {
             RecoveryCodec.write(out, asked.recovery());
             ViewCodec.writeConfigVersion(out, asked.configVersion());
@@ -184,6 +196,12 @@ final class MessageCodec {
             case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.MAX_BYTES));
             case KEYS_WANTED -> new Message.KeysWanted(in.fixed("a nonce"));
             case KEYS_OFFERED -> new Message.KeysOffered(in.fixed("a nonce"), KEYS.read(in));
+            case VALIDATION_REQUEST ->
+                    new Message.ValidationRequest(in.fixed("a nonce"), readConfigurationText(in));
+            case VALIDATION_RESULT ->
+                    new Message.ValidationResult(
+                            in.fixed("a nonce"),
+                            in.text("a refusal", Message.ValidationResult.MAX_REFUSAL_BYTES));
             case LAST_WILL -> new Message.LastWill();
             case CONFIGURATION_WANTED ->
                     new Message.ConfigurationWanted(ViewCodec.readConfigVersion(in));

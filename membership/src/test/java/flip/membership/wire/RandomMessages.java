@@ -68,6 +68,8 @@ final class RandomMessages {
                                     random().nextLong(), random().nextBoolean(), text(40)),
                     Message.LastWill::new,
                     () -> new Message.Contacts(text(40)),
+                    () -> new Message.ValidationRequest(random().nextLong(), "{}"),
+                    () -> new Message.ValidationResult(random().nextLong(), "no"),
                     () -> new Message.KeysWanted(random().nextLong()),
                     () -> new Message.KeysOffered(random().nextLong(), ImmutableList.of(text(40))),
                     () -> new Message.Unknown(100 + random().nextInt(100)));

@@ -12,26 +12,30 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Messages about keys. They pass the node by, because a dump has all that the node sees. Their
- * header names only the sender. Only on the event loop.
+ * Messages about keys and validation. They pass the node by, because a dump has all that the node
+ * sees. Their header names only the sender. Only on the event loop.
  *
  * @param roster servers in force. A server that was removed gets no key
  * @param network sends a message to the configured address of a server
  */
-record KeyMessageHandler(
+record ControlMessageHandler(
         ServerId self,
         KeyService keys,
+        BiConsumer<ServerId, Message.Body> validator,
         Supplier<Roster> roster,
         BiConsumer<ServerId, Message> network) {
-    /** Takes a message if it is about keys. Returns whether it was. */
+    /** Takes a message if it is one of these. Returns whether it was. */
     boolean take(Message message) {
         if (!(message.body() instanceof Message.KeysWanted
-                || message.body() instanceof Message.KeysOffered)) {
+                || message.body() instanceof Message.KeysOffered
+                || message.body() instanceof Message.ValidationRequest
+                || message.body() instanceof Message.ValidationResult)) {
             return false;
         }
         ServerId from = message.header().sender();
         if (roster.get().find(from).isPresent()) {
             keys.received(from, message.body()).ifPresent(answer -> send(from, answer));
+            validator.accept(from, message.body());
         }
         return true;
     }

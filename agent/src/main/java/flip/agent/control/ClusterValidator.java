@@ -1,0 +1,169 @@
+package flip.agent.control;
+
+import com.google.common.collect.EvictingQueue;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a new configuration checked on each server that is up and carries a system, before it is
+ * proposed. The server on which it is typed may be an arbiter, which has none of the interfaces and
+ * programs. Thread-safe.
+ */
+public final class ClusterValidator {
+    /**
+     * Longest wait for the answers. A silent server must not block the change that would remove it.
+     */
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /** Most requests that are remembered as answered. */
+    private static final int MAX_ANSWERED = 1024;
+
+    private static final Logger log = LoggerFactory.getLogger("flip.orders");
+
+    private record Answer(ServerId server, String refusal) {}
+
+    private final HostValidator host;
+    private final ClusterAccess cluster;
+    private final Map<Long, BlockingQueue<Answer>> requests = new ConcurrentHashMap<>();
+
+    /** A stranger may replay a request, so each is answered once. Only on the event loop. */
+    private final Queue<Long> answered = EvictingQueue.create(MAX_ANSWERED);
+
+    /** One check at a time, because each has a whole configuration in memory. */
+    private final Semaphore checking = new Semaphore(1);
+
+    ClusterValidator(HostValidator host, ClusterAccess cluster) {
+        this.host = host;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Checks a configuration here and on the other servers. Blocks for a few seconds at most.
+     *
+     * @return reason for a refusal, to follow the name of the configuration; empty if nobody
+     *     refuses it
+     */
+    Optional<String> validate(Agreed agreed, ClusterSpec next) {
+        return host.whyNotOffered(agreed.clusterSpec(), next)
+                .or(() -> askOthers(agreed.view(), next));
+    }
+
+    private Optional<String> askOthers(View view, ClusterSpec next) {
+        Set<ServerId> silent = new TreeSet<>();
+        next.systems().values().forEach(spec -> silent.addAll(spec.servers()));
+        silent.removeIf(server -> server.equals(host.self()) || !view.isUp(server));
+        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        try {
+            send(silent, next, answers);
+            while (!silent.isEmpty() && System.nanoTime() - deadline < 0) {
+                Answer answer = answers.poll(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+                if (answer == null) {
+                    send(silent, next, answers);
+                } else if (silent.remove(answer.server()) && !answer.refusal().isEmpty()) {
+                    return Optional.of(TextSanitizer.printable(answer.refusal()));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the agent is ending", e);
+        } finally {
+            requests.values().removeIf(answers::equals);
+        }
+        silent.forEach(
+                server ->
+                        log.warn(
+                                "{} has not said whether the new configuration works there",
+                                server));
+        return Optional.empty();
+    }
+
+    private void send(Set<ServerId> servers, ClusterSpec next, BlockingQueue<Answer> answers) {
+        long nonce = new SecureRandom().nextLong();
+        requests.put(nonce, answers);
+        servers.forEach(
+                server ->
+                        cluster.send(
+                                server,
+                                new Message.ValidationRequest(nonce, next.configuration().text())));
+    }
+
+    /**
+     * Takes a request or a result, and ignores other messages. Only on the event loop. Does not
+     * block.
+     */
+    public void received(ServerId from, Message.Body body) {
+        if (body instanceof Message.ValidationResult result) {
+            Optional.ofNullable(requests.get(result.nonce()))
+                    .ifPresent(answers -> answers.add(new Answer(from, result.refusal())));
+        } else if (body instanceof Message.ValidationRequest request
+                && !answered.contains(request.nonce())
+                && checking.tryAcquire()) {
+            answered.add(request.nonce());
+            Future<?> unused =
+                    Threads.supplyAsync(() -> check(request.text()))
+                            .whenComplete(
+                                    (refusal, fault) -> {
+                                        checking.release();
+                                        if (fault == null) {
+                                            cluster.send(
+                                                    from,
+                                                    new Message.ValidationResult(
+                                                            request.nonce(), refusal));
+                                        } else {
+                                            log.warn(
+                                                    "the new configuration of {} is not checked: {}",
+                                                    from,
+                                                    fault.toString());
+                                        }
+                                    });
+        }
+    }
+
+    private String check(String text) {
+        ClusterSpec before =
+                cluster.agreed().map(Agreed::clusterSpec).orElse(host.settings().clusterSpec());
+        String refusal;
+        try {
+            refusal =
+                    host.whyNotOffered(before, new AgreedSpecReader(host.self()).read(text))
+                            .orElse("");
+        } catch (IllegalArgumentException e) {
+            refusal =
+                    "is refused by "
+                            + host.self()
+                            + ", which may run another version of flip: "
+                            + e.getMessage();
+        }
+        // A code point has at most four bytes.
+        int[] start =
+                refusal.codePoints()
+                        .limit(Message.ValidationResult.MAX_REFUSAL_BYTES / 4)
+                        .toArray();
+        return new String(start, 0, start.length);
+    }
+}

@@ -1,0 +1,41 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** An operator applies settings that cannot work, on the arbiter. */
+@NeedsNamespaces
+class WrongSettingsTest {
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+
+    @Test
+    void theAddressesSurviveEachMistake() {
+        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        long begun = System.nanoTime();
+
+        assertThat(fixture.refused("flip2", "apply", "--yes", withInterface(file, "ens3")))
+                .containsPattern("interface ens3, which flip1? does not have");
+        assertThat(
+                        fixture.refused(
+                                "flip2", "apply", "--yes", write(file.copy().driver("ip_drivr"))))
+                .contains("ip_drivr");
+
+        assertThat(fixture.lab().timeline().since(begun)).isEmpty();
+        fixture.awaitAnswer(FIRST, "flip1");
+    }
+
+    private String withInterface(ClusterFile file, String name) {
+        ClusterFile next = file.copy();
+        next.system(ClusterFile.SYSTEM).getAsJsonObject("config").addProperty("interface", name);
+        return write(next);
+    }
+
+    private String write(ClusterFile file) {
+        return fixture.script("new.json", file.json().toString(), "rw-------");
+    }
+}
