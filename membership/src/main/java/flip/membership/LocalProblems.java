@@ -13,6 +13,7 @@ final class LocalProblems {
     private final LocalServer self;
     private final LocalIncarnation local;
     private boolean dataMissing;
+    private boolean outdatedSettings;
 
     /** Moment of the last look at which no write was pending. */
     private Moment writtenAt = Moment.NEVER;
@@ -23,6 +24,10 @@ final class LocalProblems {
     LocalProblems(LocalServer self, LocalIncarnation local) {
         this.self = self;
         this.local = local;
+    }
+
+    void outdatedSettings(boolean outdated) {
+        outdatedSettings = outdated;
     }
 
     void dataMissing(boolean missing) {
@@ -36,6 +41,7 @@ final class LocalProblems {
     ImmutableSet<Header.Problem> latest() {
         ImmutableSet<Header.Problem> all =
                 dataMissing ? with(Header.Problem.DATA_MISSING, others) : others;
+        all = outdatedSettings ? with(Header.Problem.OUTDATED_SETTINGS, all) : all;
         return local.isReleaseSlow() ? with(Header.Problem.LEAVING, all) : all;
     }
 

@@ -218,6 +218,11 @@ public final class Membership {
         messageBuilder.problems().dataMissing(missing);
     }
 
+    /** Notes whether data are held with former settings. The next messages say so. */
+    public void outdatedSettings(boolean outdated) {
+        messageBuilder.problems().outdatedSettings(outdated);
+    }
+
     /** Problems that this server tells the others. */
     public ImmutableSet<Header.Problem> problems() {
         return messageBuilder.problems().latest();

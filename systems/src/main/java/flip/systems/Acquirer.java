@@ -29,6 +29,7 @@ final class Acquirer {
     private final DesiredState desiredState;
     private final ReleaseGate releaseGate;
     private final Holdings holdings;
+    private final Rollbacks rollbacks;
     private final PendingGroups pendingGroups;
     private final ActiveRuns runs;
     private final LastWillTracker lastWill;
@@ -46,6 +47,7 @@ final class Acquirer {
             DesiredState desiredState,
             ReleaseGate releaseGate,
             Holdings holdings,
+            Rollbacks rollbacks,
             PendingGroups pendingGroups,
             ActiveRuns runs,
             LastWillTracker lastWill,
@@ -55,6 +57,7 @@ final class Acquirer {
         this.desiredState = desiredState;
         this.releaseGate = releaseGate;
         this.holdings = holdings;
+        this.rollbacks = rollbacks;
         this.pendingGroups = pendingGroups;
         this.runs = runs;
         this.lastWill = lastWill;
@@ -153,7 +156,8 @@ final class Acquirer {
                 .filter(
                         configuredDatum ->
                                 holdings.state(configuredDatum.name()) != HoldingState.ALIVE)
-                .findFirst();
+                .findFirst()
+                .map(rollbacks::choose);
     }
 
     /**
@@ -175,7 +179,7 @@ final class Acquirer {
         boolean released = isReleased(placed, terms);
         return terms.mayHold()
                 && released
-                && lastWill.allows(placed.spec().resourceAgent())
+                && next(placed).filter(it -> lastWill.allows(it.spec().resourceAgent())).isPresent()
                 && fences.allow(placed.spec())
                 && isReady(placed, terms);
     }

@@ -98,7 +98,7 @@ final class ActiveRuns {
                                 desiredState.plan().owners(name),
                                 desiredState.history().previousOwners(name)));
         if (verb == Verb.ALIVE
-                && configuredDatum.spec().policy() == SystemSpec.NoQuorumPolicy.STOP) {
+                && desiredState.policy(configuredDatum) == SystemSpec.NoQuorumPolicy.STOP) {
             // Value at this moment. The agent updates it when it starts the script.
             variables.put(ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
         }

@@ -40,6 +40,13 @@ public sealed interface Event {
      */
     record Checked(String system, Fitness fitness, String reason) implements Report {}
 
+    /**
+     * This host was checked against a document. Held data get new settings only after that.
+     *
+     * @param unusable systems whose interface is missing here, or has no carrier
+     */
+    record Validated(long revision, ImmutableSortedSet<String> unusable) implements Report {}
+
     /** A held datum does not work: its job has ended, or its check has failed. */
     record Failed(String system, String datum, String reason) implements Report {}
 

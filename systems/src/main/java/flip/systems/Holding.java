@@ -304,9 +304,9 @@ final class Holding {
         };
     }
 
-    DatumStatus status(DesiredState desiredState) {
+    DatumStatus status(DesiredState desiredState, Rollbacks rollbacks) {
         Optional<String> failure =
-                lastFailure.isEmpty() ? Optional.empty() : Optional.of(lastFailure);
+                lastFailure.isEmpty() ? rollbacks.failure(name()) : Optional.of(lastFailure);
         boolean outdated = isAliveOrStarting() && desiredState.isOutdated(configuredDatum());
         return new DatumStatus(state, aliveFailures + downFailures, failure, outdated);
     }

@@ -276,6 +276,12 @@ final class Holdings {
         return former < MAX_FORMER_CONFIGS;
     }
 
+    /** Returns whether these configurations can be remembered beside those of the held data. */
+    boolean isRoomForAll(Stream<String> texts) {
+        return Stream.concat(configurationTexts.elementSet().stream(), texts).distinct().count()
+                < MAX_FORMER_CONFIGS;
+    }
+
     /** Next moment at which a {@code down} is due again. */
     Moment wakeAt(Moment now) {
         Moment wake = Moment.FOREVER;

@@ -29,6 +29,7 @@ final class HoldingsRecorder {
     private final ServerId self;
     private final ClusterSpecCache catalogCache;
     private final Holdings holdings;
+    private final Rollbacks rollbacks;
 
     /** Plans of the states that are on their way to the disk. */
     private final TreeMap<Long, Optional<Plan>> written = new TreeMap<>();
@@ -37,10 +38,12 @@ final class HoldingsRecorder {
     private Optional<PersistentState> last = Optional.empty();
     private Optional<Plan> durable = Optional.empty();
 
-    HoldingsRecorder(ServerId self, ClusterSpecCache catalogCache, Holdings holdings) {
+    HoldingsRecorder(
+            ServerId self, ClusterSpecCache catalogCache, Holdings holdings, Rollbacks rollbacks) {
         this.self = self;
         this.catalogCache = catalogCache;
         this.holdings = holdings;
+        this.rollbacks = rollbacks;
     }
 
     /**
@@ -110,6 +113,7 @@ final class HoldingsRecorder {
                 holding.variants().forEach(variant -> add(variant, byText));
             }
         }
+        rollbacks.formerSettings().forEach(former -> add(former, byText));
         // An incarnation that is not up acquires nothing (R7).
         if (persistentState.knownView().isUp(self, incarnation)) {
             latest.ifPresent(

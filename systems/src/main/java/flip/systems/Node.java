@@ -87,7 +87,9 @@ public final class Node {
                                 .map(remembered -> remembered.possibleHoldings().foreign())
                                 .orElse(true),
                         now);
-        holdingsRecorder = new HoldingsRecorder(self, catalogCache, reconciler.holdings());
+        holdingsRecorder =
+                new HoldingsRecorder(
+                        self, catalogCache, reconciler.holdings(), reconciler.rollbacks());
         membership =
                 new Membership(
                         self,
@@ -296,6 +298,7 @@ public final class Node {
             }
         }
         membership.dataMissing(reconciler.isDataMissing());
+        membership.outdatedSettings(reconciler.rollbacks().isAnyOutdated());
         updateLastWill(now, world);
     }
 
@@ -391,6 +394,16 @@ public final class Node {
     /** Fences that this server must run until {@link Event.Fenced}. */
     public List<Fence> dueFences() {
         return reconciler.fences().due();
+    }
+
+    /** Returns whether a datum is held here with other settings than those in force. */
+    public boolean isOutdated(DatumName name) {
+        return reconciler
+                .holdings()
+                .find(name)
+                .map(Holding::configuredDatum)
+                .filter(reconciler.desiredState()::isOutdated)
+                .isPresent();
     }
 
     /** Plan that is in force. */

@@ -63,7 +63,13 @@ public record NodeStatus(
         boolean votes = view.voters().contains(self);
         return servers.entrySet().stream()
                 .filter(it -> it.getValue().state().equals("up"))
-                .filter(it -> it.getValue().settled() < epoch || !it.getValue().leased())
+                .filter(
+                        it ->
+                                it.getValue().settled() < epoch
+                                        || !it.getValue().leased()
+                                        || it.getValue()
+                                                .problems()
+                                                .contains(Header.Problem.OUTDATED_SETTINGS))
                 .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());

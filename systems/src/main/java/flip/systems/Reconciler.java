@@ -1,7 +1,6 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Moment;
@@ -29,6 +28,7 @@ import java.util.function.LongPredicate;
 final class Reconciler {
     private final DesiredState desiredState;
     private final Holdings holdings = new Holdings();
+    private final Rollbacks rollbacks;
     private final PendingGroups pendingGroups;
     private final ActiveRuns runs;
     private final Releaser releaser;
@@ -67,9 +67,10 @@ final class Reconciler {
             boolean foreign,
             Moment now) {
         desiredState = new DesiredState(self, file);
+        rollbacks = new Rollbacks(desiredState, holdings);
         pendingGroups = new PendingGroups(self);
         runs = new ActiveRuns(self, desiredState, now);
-        releaser = new Releaser(self, desiredState, holdings, runs, actions);
+        releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, actions);
         lastWill = new LastWillTracker(rules);
         settlement = new Settlement(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
@@ -80,6 +81,7 @@ final class Reconciler {
                         desiredState,
                         new ReleaseGate(self, rules, desiredState.history()),
                         holdings,
+                        rollbacks,
                         pendingGroups,
                         runs,
                         lastWill,
@@ -91,6 +93,7 @@ final class Reconciler {
                 new RunResults(
                         desiredState,
                         holdings,
+                        rollbacks,
                         pendingGroups,
                         acquirer,
                         releaser,
@@ -124,12 +127,14 @@ final class Reconciler {
                     && plan.revision().hasFailbackSince(before.revision(), system)) {
                 wantedExclusions.fitness(system).failback();
                 pendingGroups.forgetFailures(system);
+                rollbacks.retry(system);
             }
         }
         settlement.planned(plan);
         actions.addAll(desiredState.planned(plan));
         pendingGroups.planned(now, plan);
         holdings.planned(plan);
+        rollbacks.planned(plan);
         trigger.change();
     }
 
@@ -141,6 +146,7 @@ final class Reconciler {
     /** Releases everything, and ends this incarnation (R7). */
     void releaseAll(long incarnation) {
         releasingAll = true;
+        rollbacks.clear();
         endedIncarnation = Math.max(endedIncarnation, incarnation);
         trigger.change();
     }
@@ -161,6 +167,8 @@ final class Reconciler {
             results.lost(now, new DatumName(lost.system(), lost.datum()), lost.reason());
         } else if (event instanceof Event.Failed failed) {
             results.failed(now, new DatumName(failed.system(), failed.datum()), failed.reason());
+        } else if (event instanceof Event.Validated validated && rollbacks.validated(validated)) {
+            trigger.change();
         } else if (event instanceof Event.Found found) {
             found(new DatumName(found.system(), found.datum()));
         } else if (event instanceof Event.Checked checked) {
@@ -226,8 +234,11 @@ final class Reconciler {
             reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
             reportReleased();
             resourceAgents =
-                    Sets.union(holdings.resourceAgents(), desiredState.plan().resourceAgents())
-                            .immutableCopy();
+                    ImmutableSet.<ResourceAgent>builder()
+                            .addAll(holdings.resourceAgents())
+                            .addAll(desiredState.plan().resourceAgents())
+                            .addAll(rollbacks.resourceAgents())
+                            .build();
             if (swept && settlement.update(snapshot)) {
                 actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
             }
@@ -375,6 +386,10 @@ final class Reconciler {
 
     Holdings holdings() {
         return holdings;
+    }
+
+    Rollbacks rollbacks() {
+        return rollbacks;
     }
 
     PendingGroups pendingGroups() {

@@ -14,6 +14,7 @@ final class Releaser {
     private final ServerId self;
     private final DesiredState desiredState;
     private final Holdings holdings;
+    private final Rollbacks rollbacks;
     private final ActiveRuns runs;
     private final List<Action> actions;
 
@@ -21,11 +22,13 @@ final class Releaser {
             ServerId self,
             DesiredState desiredState,
             Holdings holdings,
+            Rollbacks rollbacks,
             ActiveRuns runs,
             List<Action> actions) {
         this.self = self;
         this.desiredState = desiredState;
         this.holdings = holdings;
+        this.rollbacks = rollbacks;
         this.runs = runs;
         this.actions = actions;
     }
@@ -62,7 +65,9 @@ final class Releaser {
             return false;
         }
         return !desiredState.isGivenHere(holding.name())
-                || (leased && desiredState.isOutdated(holding.configuredDatum()));
+                || (leased
+                        && desiredState.isOutdated(holding.configuredDatum())
+                        && rollbacks.mayUpdate(holding.name()));
     }
 
     /** Marks the held data of a group for release. */

@@ -21,6 +21,7 @@ final class RunResults {
 
     private final DesiredState desiredState;
     private final Holdings holdings;
+    private final Rollbacks rollbacks;
     private final PendingGroups pendingGroups;
     private final Acquirer acquirer;
     private final Releaser releaser;
@@ -37,6 +38,7 @@ final class RunResults {
     RunResults(
             DesiredState desiredState,
             Holdings holdings,
+            Rollbacks rollbacks,
             PendingGroups pendingGroups,
             Acquirer acquirer,
             Releaser releaser,
@@ -44,6 +46,7 @@ final class RunResults {
             List<Action> actions) {
         this.desiredState = desiredState;
         this.holdings = holdings;
+        this.rollbacks = rollbacks;
         this.pendingGroups = pendingGroups;
         this.acquirer = acquirer;
         this.releaser = releaser;
@@ -72,22 +75,37 @@ final class RunResults {
                         failed,
                         runOutcome.reason(),
                         holding.consequence(result)));
-        desiredState.plan().find(name).ifPresent(placed -> runEnded(now, placed, holding, result));
+        desiredState
+                .plan()
+                .find(name)
+                .ifPresent(placed -> runEnded(now, placed, holding, result, runOutcome.reason()));
         trigger.ended(name);
     }
 
     /** Notes what that means for the group. It is held completely, or not at all. */
     private void runEnded(
-            Moment now, PlacedGroup placed, Holding holding, Holding.RunResult result) {
+            Moment now,
+            PlacedGroup placed,
+            Holding holding,
+            Holding.RunResult result,
+            String reason) {
         switch (result) {
             case ACQUIRED -> {
                 if (acquirer.isAlive(placed)) {
                     pendingGroups.succeeded(placed);
+                    rollbacks.acquired(placed);
                 }
             }
             case NOT_ACQUIRED -> {
-                pendingGroups.failed(
-                        now, placed, desiredState.history().previousOwners(holding.name()));
+                if (rollbacks.failed(placed, holding.configuredDatum(), reason)) {
+                    publish(
+                            new Notice.Warned(
+                                    placed
+                                            + " goes back to its former settings, because the new ones fail"));
+                } else {
+                    pendingGroups.failed(
+                            now, placed, desiredState.history().previousOwners(holding.name()));
+                }
                 releaser.release(now, placed);
             }
             case UNLEASED -> {

@@ -50,7 +50,8 @@ final class SystemStatusBuilder {
                                 ImmutableList.of(),
                                 ImmutableSortedMap.of(
                                         holding.name().datum(),
-                                        holding.status(reconciler.desiredState())),
+                                        holding.status(
+                                                reconciler.desiredState(), reconciler.rollbacks())),
                                 ImmutableSortedSet.of()));
             }
         }
@@ -75,7 +76,7 @@ final class SystemStatusBuilder {
                     reconciler
                             .holdings()
                             .find(datum.name())
-                            .map(it -> it.status(reconciler.desiredState()))
+                            .map(it -> it.status(reconciler.desiredState(), reconciler.rollbacks()))
                             .orElse(NOT_HELD));
         }
         return new GroupStatus(

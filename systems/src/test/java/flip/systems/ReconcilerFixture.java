@@ -5,6 +5,7 @@ import static flip.systems.Given.id;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.Rules;
@@ -148,6 +149,13 @@ final class ReconcilerFixture {
     /** Puts the plan of the installed view in force. */
     void plans(ClusterSpec clusterSpec) {
         reconciler.planned(now, new Plan(clusterSpec, view, self));
+        validates(view.configVersion().version());
+    }
+
+    /** Reports a check of the host, which cannot serve these systems. */
+    void validates(long revision, String... unusable) {
+        reconciler.reported(
+                now, new Event.Validated(revision, ImmutableSortedSet.copyOf(unusable)));
     }
 
     void installs(View installed) {

@@ -77,6 +77,92 @@ class ReconfigurationTest {
         assertThat(stage.lastRun.environment()).containsEntry("FLIP_CONFIG_interface", "eth1");
     }
 
+    /** Puts a version in force in which datum 1 has this config. */
+    private static void configure(ReconcilerFixture stage, long version, String config) {
+        DataGroup changed =
+                new DataGroup(
+                        "1",
+                        ImmutableList.of(new Datum("1", config, ImmutableSortedMap.of())),
+                        ImmutableList.of());
+        ClusterSpec next =
+                clusterSpec(
+                        version,
+                        SERVERS,
+                        stopping(
+                                spec(
+                                        SystemSpec.Kind.SHARD,
+                                        List.of("a", "b"),
+                                        List.of(changed, group("2")))));
+        stage.says("b", version + 1);
+        stage.says("c", version + 1);
+        stage.installs(view(version + 1, next, "a", "b", "c"), next);
+    }
+
+    @Test
+    void aDatumKeepsItsSettingsUntilTheHostCanUseTheNewOnes() {
+        ReconcilerFixture stage = holding(STOPPING);
+        configure(stage, 1, "new");
+
+        stage.validates(0);
+        assertThat(stage.reconcile()).containsExactly("settle 2");
+        stage.validates(1, "ip");
+        assertThat(stage.reconcile()).isEmpty();
+
+        stage.validates(1);
+        assertThat(stage.reconcile()).containsExactly("down 1");
+    }
+
+    @Test
+    void formerSettingsEndWithTheLease() {
+        ReconcilerFixture stage = holding(STOPPING);
+        configure(stage, 1, "new");
+        stage.validates(1, "ip");
+        assertThat(stage.reconcile()).containsExactly("settle 2");
+
+        stage.leasedUntil(Moment.NEVER);
+
+        assertThat(stage.reconcile()).containsExactly("down 1");
+    }
+
+    private static ReconcilerFixture rollingBack() {
+        ReconcilerFixture stage = holding(STOPPING);
+        configure(stage, 1, "wrong");
+        stage.reconcile();
+        stage.releases("1");
+        assertThat(stage.failsToAcquire("1")).containsExactly("down 1");
+        assertThat(stage.releases("1")).containsExactly("alive 1");
+        assertThat(stage.lastRun.configJson()).isEqualTo("{}");
+        return stage;
+    }
+
+    @Test
+    void settingsThatFailAreRolledBackUntilTheyAreCorrected() {
+        ReconcilerFixture stage = rollingBack();
+        stage.acquires("1");
+
+        configure(stage, 2, "wrong");
+        assertThat(stage.reconcile()).containsExactly("settle 3");
+
+        configure(stage, 3, "right");
+        assertThat(stage.reconcile()).contains("down 1");
+        stage.releases("1");
+        stage.acquires("1");
+        assertThat(stage.lastRun.configJson()).isEqualTo("right");
+        assertThat(stage.reconciler.rollbacks().isAnyOutdated()).isFalse();
+    }
+
+    @Test
+    void aRollbackThatFailsIsAnOrdinaryFailure() {
+        ReconcilerFixture stage = rollingBack();
+
+        stage.failsToAcquire("1");
+
+        assertThat(stage.releases("1")).isEmpty();
+        stage.passes(Duration.ofMinutes(1));
+        assertThat(stage.reconcile()).containsExactly("alive 1");
+        assertThat(stage.lastRun.configJson()).isEqualTo("wrong");
+    }
+
     @Test
     void aDatumThatMovesToAnotherSystemIsReleasedFirst() {
         ReconcilerFixture stage = holding(CATALOG);

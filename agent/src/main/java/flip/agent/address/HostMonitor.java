@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
 import flip.agent.os.Interfaces;
@@ -98,6 +99,10 @@ public final class HostMonitor implements AutoCloseable {
     private volatile BooleanSupplier isWatched = () -> false;
 
     private volatile ClusterSpec clusterSpec;
+    private volatile Consumer<Event> validationListener = event -> {};
+
+    /** Revision of the last look. */
+    private long scannedRevision;
 
     /** Interfaces that matter here, and those that had a carrier, at the last look. */
     private ImmutableSet<String> interfaces = ImmutableSet.of();
@@ -129,6 +134,7 @@ public final class HostMonitor implements AutoCloseable {
         this.self = self;
         this.own = own;
         this.clusterSpec = file;
+        this.scannedRevision = file.configuration().version();
         this.drivers = drivers;
         this.whyNotRun = whyNotRun;
         this.found = found;
@@ -180,7 +186,31 @@ public final class HostMonitor implements AutoCloseable {
      */
     public void use(ClusterSpec inForce) {
         clusterSpec = inForce;
+        executor.execute(this::validate);
         scheduleScan();
+    }
+
+    /** Sets who gets an {@link Event.Validated} for each cluster spec, and after each look. */
+    public void setValidationListener(Consumer<Event> listener) {
+        validationListener = listener;
+    }
+
+    /** Checks a new cluster spec at once, because held data wait for that. */
+    private void validate() {
+        try {
+            readNetwork(clusterSpec);
+        } catch (SocketException e) {
+            log.warn(UNREADABLE, e.getMessage());
+        }
+    }
+
+    private LocalNetwork readNetwork(ClusterSpec spec) throws SocketException {
+        LocalNetwork network = LocalNetwork.read(spec, self, own);
+        validationListener.accept(
+                new Event.Validated(
+                        spec.configuration().version(),
+                        ImmutableSortedSet.copyOf(network.missing().keySet())));
+        return network;
     }
 
     /** Sentences about the addresses and scripts of this host. */
@@ -236,13 +266,18 @@ public final class HostMonitor implements AutoCloseable {
         }
         Duration pause = PERIOD;
         try {
-            LocalNetwork network = LocalNetwork.read(clusterSpec, self, own);
+            ClusterSpec spec = clusterSpec;
+            LocalNetwork network = readNetwork(spec);
             interfaces = network.interfaces();
             connected = connected(interfaces);
             problems = network.problems();
             lookAtTools();
             Map<String, String> missing = network.missing();
-            boolean cableLost = !lacking.keySet().containsAll(missing.keySet());
+            // A wrong setting reaches the servers less evenly than the failure of a switch.
+            boolean cableLost =
+                    spec.configuration().version() == scannedRevision
+                            && !lacking.keySet().containsAll(missing.keySet());
+            scannedRevision = spec.configuration().version();
             missing.putAll(missingDrivers(clusterSpec, self, drivers.reports()));
             lacking = lacking(missing);
             if (!lacking.values().stream().allMatch(it -> it.fitness().isDecided())) {

@@ -224,6 +224,8 @@ public final class StatusReportBuilder {
             case SLOW_DISK ->
                     "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers";
             case LEAVING -> "is leaving, and still releases data";
+            case OUTDATED_SETTINGS ->
+                    own ? "" : "holds data with former settings: `flip status` there says why";
             case DETOUR -> "reaches another server only through a third: a link is cut";
             case OTHER_FILE ->
                     "has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it";
@@ -291,7 +293,16 @@ public final class StatusReportBuilder {
                                                         + lower(here.state())
                                                 : what + " is not held here without a lease");
                             } else if (here.outdated()) {
-                                problems.add(what + " is still held here with its former settings");
+                                problems.add(
+                                        what
+                                                + " is still held here with its former settings"
+                                                + here.lastFailure()
+                                                        .map(
+                                                                why ->
+                                                                        ", because the new ones failed: "
+                                                                                + why
+                                                                                + ". Correct them, or try again with `flip failback`")
+                                                        .orElse(""));
                             }
                         });
     }

@@ -121,6 +121,7 @@ public final class RunningNode implements AutoCloseable {
                         nodeServices.drivers(),
                         nodeServices.scripts()::whyNotRun,
                         found -> node.execute(() -> onFindings(found)));
+        hostMonitor.setValidationListener(node::submit);
         node.setHostMonitor(hostMonitor);
         watch.setLinkListener(hostMonitor::linksChange);
         node.start(endpoint);
@@ -149,7 +150,15 @@ public final class RunningNode implements AutoCloseable {
     /** Has an address put back that somebody removed unnoticed, as where no address watch runs. */
     private void lookAfterHeld(ImmutableSet<DatumName> absent) {
         ImmutableSet<DatumName> before = gone;
-        gone = absent.stream().filter(node.watch()::holds).collect(ImmutableSet.toImmutableSet());
+        gone =
+                absent.stream()
+                        .filter(node.watch()::holds)
+                        .filter(
+                                name ->
+                                        !node.node()
+                                                .isOutdated(
+                                                        name)) // It may be on its former interface.
+                        .collect(ImmutableSet.toImmutableSet());
         for (DatumName name : Sets.intersection(before, gone)) {
             removedNanos.put(name, System.nanoTime());
             node.submit(new Event.Lost(name.system(), name.datum(), "it is not on this host"));

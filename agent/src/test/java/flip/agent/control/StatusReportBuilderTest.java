@@ -259,7 +259,8 @@ class StatusReportBuilderTest {
                         "flip1 has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it",
                         "flip1 cannot write to its disk: its vote is missing",
                         "flip1 has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers",
-                        "flip1 is leaving, and still releases data");
+                        "flip1 is leaving, and still releases data",
+                        "flip1 holds data with former settings: `flip status` there says why");
     }
 
     @Test

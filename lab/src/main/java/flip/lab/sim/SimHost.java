@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.Checks;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
@@ -19,6 +20,8 @@ import java.util.random.RandomGenerator;
 
 /** Host of one server: clock, disk, scripts and drivers. The process of a node may run on it. */
 final class SimHost implements Disk.Owner, Driver.Agent {
+    private static final long VALIDATION_NANOS = 2_000_000;
+
     private final ServerId id;
     private final Simulation simulation;
     private final SimEnvironment simEnvironment;
@@ -295,6 +298,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         if (core.isPresent()) {
             drivers.stepped(event, time.onHost(mine.leaseUntil()));
         }
+        simWorld.takeNewRevision().ifPresent(this::validateSoon);
         simWorld.takeEnding()
                 .ifPresent(
                         it -> {
@@ -307,6 +311,13 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     @Override
     public void begun(Run run) {
         core.ifPresent(it -> stepObserver.begun(run, it.status(time.now())));
+    }
+
+    /** The agent checks its host against each document, on another thread. */
+    private void validateSoon(long revision) {
+        simulation.after(
+                VALIDATION_NANOS,
+                () -> deliver(new Event.Validated(revision, ImmutableSortedSet.of())));
     }
 
     private void scriptEnded(Event event) {

@@ -36,6 +36,7 @@ final class SimWorld implements World {
     private Optional<NodeExit> nodeExit = Optional.empty();
     private long identity;
     private long incarnation;
+    private Optional<Long> newRevision = Optional.empty();
 
     /**
      * Creates the world of a host.
@@ -100,6 +101,13 @@ final class SimWorld implements World {
     /** Incarnation of the process; 0 if none runs, or before its start sweep is over. */
     long incarnation() {
         return incarnation;
+    }
+
+    /** Revision of the view that the node has installed since the last call, if any. */
+    Optional<Long> takeNewRevision() {
+        Optional<Long> taken = newRevision;
+        newRevision = Optional.empty();
+        return taken;
     }
 
     /** How the node ended, if it did so since the last call. */
@@ -197,6 +205,7 @@ final class SimWorld implements World {
             incarnation = lives.incarnation();
         }
         if (notice instanceof Notice.Installed installed) {
+            newRevision = Optional.of(installed.view().configVersion().version());
             addresses.ifPresent(book -> book.installed(installed.view()));
         }
         checks.onNotice(id, notice);

@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -24,6 +25,20 @@ class WrongSettingsTest {
                         fixture.refused(
                                 "flip2", "apply", "--yes", write(file.copy().driver("ip_drivr"))))
                 .contains("ip_drivr");
+
+        // This interface exists, so nobody refuses it. But it has no cable.
+        for (String host : List.of("flip", "flip1")) {
+            fixture.host(host)
+                    .namespace()
+                    .ip("link", "add", "card0", "up", "type", "veth", "peer", "name", "plug0");
+        }
+        Command.Result unplugged =
+                Command.attempt(
+                        "",
+                        ClusterExtension.TIMEOUT,
+                        fixture.command("flip2", "apply", "--yes", withInterface(file, "card0")));
+        assertThat(unplugged.exitCode()).as(unplugged.output()).isEqualTo(2);
+        fixture.awaitProblem("flip2", "flip1 holds data with former settings");
 
         assertThat(fixture.lab().timeline().since(begun)).isEmpty();
         fixture.awaitAnswer(FIRST, "flip1");

@@ -55,7 +55,9 @@ public record Header(
         /** Its disk is slow, so agreements that need its vote take longer. */
         SLOW_DISK,
         /** Its incarnation ends, but a release takes long. It asks for {@link Change.Leaving}. */
-        LEAVING
+        LEAVING,
+        /** It holds data with other settings than those in force. */
+        OUTDATED_SETTINGS
     }
 
     /** State in which a server asks the quorum to have it. */

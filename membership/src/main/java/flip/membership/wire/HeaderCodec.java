@@ -107,6 +107,7 @@ final class HeaderCodec {
             case DISK -> 32;
             case SLOW_DISK -> 64;
             case LEAVING -> 128;
+            case OUTDATED_SETTINGS -> 1024;
         };
     }
 }
