@@ -350,6 +350,34 @@ class AgentClusterTest {
         assertThat(report("flip1").warnings()).anyMatch(it -> it.contains("longer than the guard"));
     }
 
+    @Test
+    void aDatumOnNoServerIsCriticalEverywhere() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        flip("drain", "flip", "-s", socket("flip"));
+
+        stop("flip1");
+
+        awaitFirstLine("critical, 192.168.0.1 and 192.168.0.2 are on no server");
+
+        script("up", "test $1 = 192.168.0.1");
+        start("flip1");
+
+        awaitFirstLine("critical, 192.168.0.2 is on no server");
+    }
+
+    private void awaitFirstLine(String verdict) {
+        for (String id : List.of("flip", "flip2")) {
+            await().atMost(BOUND)
+                    .untilAsserted(
+                            () -> {
+                                Ended status = flip("status", "-s", socket(id));
+                                assertThat(status.out()).startsWith(id + ": " + verdict);
+                                assertThat(status.code()).isEqualTo(2);
+                            });
+        }
+    }
+
     private void startAll() {
         for (String id : List.of("flip", "flip1", "flip2")) {
             start(id);

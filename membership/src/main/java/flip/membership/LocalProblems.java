@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import java.time.Duration;
 
 /** Problems of this server that it tells the others. */
@@ -14,6 +15,7 @@ final class LocalProblems {
     private final LocalIncarnation local;
     private boolean dataMissing;
     private boolean outdatedSettings;
+    private OverdueGroups overdueGroups = OverdueGroups.NONE;
 
     /** Moment of the last look at which no write was pending. */
     private Moment writtenAt = Moment.NEVER;
@@ -30,7 +32,12 @@ final class LocalProblems {
         outdatedSettings = outdated;
     }
 
-    void dataMissing(boolean missing) {
+    OverdueGroups overdueGroups() {
+        return overdueGroups;
+    }
+
+    void dataMissing(boolean missing, OverdueGroups overdue) {
+        overdueGroups = overdue;
         dataMissing = missing;
     }
 

@@ -6,6 +6,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import java.time.Duration;
 
@@ -35,6 +36,7 @@ final class MemberIdentity {
     private ImmutableSet<Header.Problem> problems = ImmutableSet.of();
     private Duration writeLatency = Duration.ZERO;
     private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
+    private OverdueGroups overdueGroups = OverdueGroups.NONE;
     private boolean silentSinceLastWill;
     private Moment reachedAt = Moment.NEVER;
     private Moment activeReachedAt = Moment.NEVER;
@@ -127,6 +129,7 @@ final class MemberIdentity {
         leased = header.leased();
         problems = header.problems();
         releaseProgress = header.releaseProgress();
+        overdueGroups = header.overdueGroups();
         writeLatency = header.writeLatency();
         silentSinceLastWill = isLastWill;
     }
@@ -190,6 +193,10 @@ final class MemberIdentity {
 
     Duration writeLatency() {
         return writeLatency;
+    }
+
+    OverdueGroups overdueGroups() {
+        return overdueGroups;
     }
 
     ReleaseProgress releaseProgress() {

@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import java.time.Duration;
 
@@ -20,6 +21,7 @@ import java.time.Duration;
  * @param suspected whether this server suspects the member
  * @param inOtherCluster whether the member is reached, and has a lease of another cluster
  * @param releaseProgress what that incarnation has released for a later epoch than {@code settled}
+ * @param overdueGroups what the server should hold, and has lacked for some time
  */
 public record MemberStatus(
         Incarnation incarnation,
@@ -32,7 +34,8 @@ public record MemberStatus(
         Duration roundTrip,
         boolean suspected,
         boolean inOtherCluster,
-        ReleaseProgress releaseProgress) {
+        ReleaseProgress releaseProgress,
+        OverdueGroups overdueGroups) {
     /** Words for a member in another cluster, for the log and the status. They follow its id. */
     public static final String IN_OTHER_CLUSTER =
             "runs in another cluster, so data may have two owners: stop the agents of the wrong"

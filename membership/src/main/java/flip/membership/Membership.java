@@ -10,6 +10,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
@@ -214,8 +215,8 @@ public final class Membership {
     }
 
     /** Notes whether this server lacks data that the plan gives it. The next messages say so. */
-    public void dataMissing(boolean missing) {
-        messageBuilder.problems().dataMissing(missing);
+    public void dataMissing(boolean missing, OverdueGroups overdue) {
+        messageBuilder.problems().dataMissing(missing, overdue);
     }
 
     /** Notes whether data are held with former settings. The next messages say so. */

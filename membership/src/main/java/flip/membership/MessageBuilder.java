@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
@@ -63,7 +64,8 @@ final class MessageBuilder {
                         active && now.isBefore(local.leaseUntil()),
                         problems.latest(),
                         self.writeLatency().estimate(now),
-                        active ? local.releaseProgress() : ReleaseProgress.NONE),
+                        active ? local.releaseProgress() : ReleaseProgress.NONE,
+                        problems.overdueGroups()),
                 body);
     }
 
@@ -90,7 +92,8 @@ final class MessageBuilder {
                         false,
                         ImmutableSet.of(),
                         Duration.ZERO,
-                        ReleaseProgress.NONE),
+                        ReleaseProgress.NONE,
+                        OverdueGroups.NONE),
                 will);
     }
 

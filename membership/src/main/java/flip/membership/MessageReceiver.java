@@ -271,7 +271,8 @@ final class MessageReceiver {
                             member.roundTripTime().smoothed(),
                             member.isSuspected(),
                             isInOtherCluster(now, member),
-                            memberIdentity.releaseProgress()));
+                            memberIdentity.releaseProgress(),
+                            memberIdentity.overdueGroups()));
         }
         return members.build();
     }

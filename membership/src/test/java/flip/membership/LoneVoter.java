@@ -10,6 +10,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
@@ -214,7 +215,8 @@ final class LoneVoter {
                 true,
                 ImmutableSet.of(),
                 Duration.ZERO,
-                ReleaseProgress.NONE);
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
     }
 
     /** Carries out the effects. Writes and messages to itself take no time. */

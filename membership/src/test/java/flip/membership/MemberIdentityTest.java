@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
@@ -33,7 +34,8 @@ class MemberIdentityTest {
                 false,
                 ImmutableSet.of(),
                 Duration.ZERO,
-                ReleaseProgress.NONE);
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
     }
 
     @Test

@@ -12,12 +12,16 @@ import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Acquires the groups that this server should hold and does not. Only this class starts {@code
@@ -38,6 +42,9 @@ final class Acquirer {
 
     /** Groups of this server that are not completely held. */
     private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
+
+    /** Since when each of them is missing, the oldest first. */
+    private final Map<DataGroupName, Moment> missingSince = new LinkedHashMap<>();
 
     /** Missing groups that wait only for a free run. */
     private final TreeMap<DataGroupName, PlacedGroup> ready = new TreeMap<>();
@@ -75,6 +82,7 @@ final class Acquirer {
         missing.clear();
         ready.clear();
         check(now, snapshot, living, desiredState.plan().ours());
+        missingSince.keySet().retainAll(missing.keySet());
     }
 
     /**
@@ -100,8 +108,10 @@ final class Acquirer {
             ready.remove(placed.name());
             if (isAlive(placed)) {
                 missing.remove(placed.name());
+                missingSince.remove(placed.name());
             } else {
                 missing.put(placed.name(), placed);
+                missingSince.putIfAbsent(placed.name(), now);
             }
         }
         if (missing.isEmpty()) {
@@ -144,6 +154,13 @@ final class Acquirer {
     /** Returns whether this server held all of its groups at the last check. */
     boolean isDone() {
         return missing.isEmpty();
+    }
+
+    /** Groups that have been missing for longer than that, the oldest first. */
+    Stream<PlacedGroup> missingFor(Moment now, Duration time) {
+        return missingSince.entrySet().stream()
+                .takeWhile(it -> it.getValue().plus(time).isBefore(now))
+                .map(it -> Objects.requireNonNull(missing.get(it.getKey())));
     }
 
     boolean isAlive(PlacedGroup placed) {

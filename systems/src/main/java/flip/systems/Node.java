@@ -297,8 +297,9 @@ public final class Node {
                 world.publish(tell.notice());
             }
         }
-        membership.dataMissing(reconciler.isDataMissing());
+
         membership.outdatedSettings(reconciler.rollbacks().isAnyOutdated());
+        membership.dataMissing(reconciler.isDataMissing(), reconciler.overdueGroups(now));
         updateLastWill(now, world);
     }
 

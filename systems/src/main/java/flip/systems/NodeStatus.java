@@ -152,11 +152,23 @@ public record NodeStatus(
      * @param owners servers that should hold the group, by the installed view
      * @param data state of each datum on this server
      * @param blockedBy servers that must release the group before this server acquires it
+     * @param outage whether the group is on no server
      */
     public record GroupStatus(
             ImmutableList<ServerId> owners,
             ImmutableSortedMap<String, DatumStatus> data,
-            ImmutableSortedSet<ServerId> blockedBy) {}
+            ImmutableSortedSet<ServerId> blockedBy,
+            Outage outage) {}
+
+    /** Whether a group is on no server. */
+    public enum Outage {
+        /** A server has it, or its handover has just begun. */
+        NONE,
+        /** No server is known to serve it. */
+        POSSIBLE,
+        /** No server may have it, or its owners say that they lack it. */
+        CERTAIN
+    }
 
     /**
      * State of one datum on this server.

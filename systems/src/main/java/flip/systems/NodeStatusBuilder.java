@@ -11,6 +11,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -89,20 +90,26 @@ final class NodeStatusBuilder {
         members.put(
                 self,
                 member(membership.incarnation(), settled, leased, membership.problems(), true));
+        int quorum = view.isFormed() ? view.quorum() : configuration.quorum();
+        int reachedVoters = (int) voters.stream().filter(id -> seen(members, id).reached()).count();
+        ImmutableSortedMap<ServerId, ServerStatus> servers =
+                servers(now, view, configuration, members);
+        OutageDetector outages =
+                new OutageDetector(now, reconciler, reachedVoters >= quorum, members, servers);
         return new NodeStatus(
                 self,
                 membership.incarnation(),
                 phase,
                 view,
                 planned.isFormed() ? planned.configVersion().version() : configuration.version(),
-                view.isFormed() ? view.quorum() : configuration.quorum(),
+                quorum,
                 voters.size(),
-                (int) voters.stream().filter(id -> seen(members, id).reached()).count(),
+                reachedVoters,
                 leased,
                 leased ? snapshot.leaseUntil().since(now) : Duration.ZERO,
                 settled,
-                servers(now, view, configuration, members),
-                SystemStatusBuilder.of(reconciler),
+                servers,
+                SystemStatusBuilder.of(reconciler, outages),
                 membership.waitingFor(),
                 persistedBehind,
                 reconciler.conflictResolver().count(),
@@ -126,7 +133,8 @@ final class NodeStatusBuilder {
                 Duration.ZERO,
                 false,
                 false,
-                ReleaseProgress.NONE);
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
     }
 
     private static MemberStatus seen(Map<ServerId, MemberStatus> members, ServerId server) {

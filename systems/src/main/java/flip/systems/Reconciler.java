@@ -1,9 +1,11 @@
 package flip.systems;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus.HoldingState;
@@ -12,12 +14,14 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * Compares what this server holds with the plan, and starts the runs that bring both together.
@@ -345,6 +349,27 @@ final class Reconciler {
     /** Returns whether this server lacks data that the plan gives it. */
     boolean isDataMissing() {
         return !acquirer.isDone();
+    }
+
+    /** Groups that this server has lacked for longer than a handover takes, the oldest first. */
+    Stream<PlacedGroup> overdue(Moment now) {
+        return acquirer.missingFor(now, OutageDetector.GRACE);
+    }
+
+    /** The same, for the other servers. */
+    OverdueGroups overdueGroups(Moment now) {
+        if (!isDataMissing()) {
+            return OverdueGroups.NONE;
+        }
+        Plan plan = desiredState.plan();
+        ImmutableList<Integer> indexes =
+                overdue(now)
+                        .limit(OverdueGroups.MAX_GROUPS)
+                        .map(plan::indexOf)
+                        .collect(ImmutableList.toImmutableList());
+        return indexes.isEmpty()
+                ? OverdueGroups.NONE
+                : new OverdueGroups(plan.view().configVersion().version(), indexes);
     }
 
     // Last will.

@@ -8,6 +8,7 @@ import com.google.common.collect.TreeBasedTable;
 import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.NodeStatus.GroupStatus;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.SystemStatus;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.SystemSpec;
@@ -28,12 +29,16 @@ final class SystemStatusBuilder {
      * Builds the status of all systems in the plan. A held datum that the plan does not have any
      * more is a group of its own, until it is released.
      */
-    static ImmutableSortedMap<String, SystemStatus> of(Reconciler reconciler) {
+    static ImmutableSortedMap<String, SystemStatus> of(
+            Reconciler reconciler, OutageDetector outages) {
         Plan plan = reconciler.desiredState().plan();
         Map<String, SystemSpec> specs = new TreeMap<>(plan.systems());
         Table<String, String, GroupStatus> groups = TreeBasedTable.create();
         for (PlacedGroup placed : plan.groups().values()) {
-            groups.put(placed.spec().name(), placed.group().name(), status(placed, reconciler));
+            groups.put(
+                    placed.spec().name(),
+                    placed.group().name(),
+                    status(placed, reconciler, outages.of(placed)));
         }
         for (Holding holding : reconciler.holdings().all()) {
             if (holding.isHeld() && plan.find(holding.name()).isEmpty()) {
@@ -52,7 +57,8 @@ final class SystemStatusBuilder {
                                         holding.name().datum(),
                                         holding.status(
                                                 reconciler.desiredState(), reconciler.rollbacks())),
-                                ImmutableSortedSet.of()));
+                                ImmutableSortedSet.of(),
+                                Outage.NONE));
             }
         }
         return specs.values().stream()
@@ -68,7 +74,7 @@ final class SystemStatusBuilder {
                                                         groups.row(spec.name())))));
     }
 
-    private static GroupStatus status(PlacedGroup placed, Reconciler reconciler) {
+    private static GroupStatus status(PlacedGroup placed, Reconciler reconciler, Outage outage) {
         ImmutableSortedMap.Builder<String, DatumStatus> data = ImmutableSortedMap.naturalOrder();
         for (ConfiguredDatum datum : placed.configuredData()) {
             data.put(
@@ -86,6 +92,7 @@ final class SystemStatusBuilder {
                         .pendingGroups()
                         .find(placed.name())
                         .map(PendingGroup::awaited)
-                        .orElse(ImmutableSortedSet.of()));
+                        .orElse(ImmutableSortedSet.of()),
+                outage);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.Rules;
+import flip.systems.NodeStatus.Outage;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
@@ -15,7 +16,10 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Orders to three running nodes. The home of x is a, and that of y is b. */
@@ -191,5 +195,80 @@ class ConstraintsTest {
         change(draft -> draft.configure(file));
 
         assertTable("w c", "x c");
+    }
+
+    /** What these servers say about the outage of a group. */
+    private List<Outage> outages(String group, String... servers) {
+        return Stream.of(servers)
+                .map(id -> all.testNode(id).status().systems().values().asList().get(0))
+                .map(system -> Objects.requireNonNull(system.groups().get(group)).outage())
+                .toList();
+    }
+
+    @Test
+    void aHandoverAndAFailoverAreNoOutage() {
+        start(Duration.ZERO);
+        all.testNode("a").dies();
+        untilWithoutOutage(() -> all.table().contains("x c"));
+
+        all.testNode("a").held.clear();
+        all.testNode("a").starts(inForce, this::read, Rules.ALL);
+        untilWithoutOutage(() -> all.table().contains("x a"));
+    }
+
+    private void untilWithoutOutage(Supplier<Boolean> condition) {
+        all.until(
+                () -> {
+                    assertThat(outages("x", "b", "c")).containsOnly(Outage.NONE);
+                    return condition.get();
+                });
+    }
+
+    @Test
+    void inAPauseOnlyTheDataOfALostServerHaveAnOutage() {
+        start(Duration.ZERO);
+        give(Kind.PAUSE, "", "", "");
+        give(Kind.MOVE, "c", "ip", "y");
+
+        crash("a");
+        all.passes(A_WHILE);
+
+        assertThat(outages("x", "b", "c")).containsOnly(Outage.CERTAIN);
+        assertThat(outages("y", "b", "c")).containsOnly(Outage.NONE);
+        change(draft -> draft.removeIf(constraint -> constraint.kind() == Kind.PAUSE));
+        assertThat(outages("x", "b", "c")).containsOnly(Outage.NONE);
+    }
+
+    @Test
+    void allServersSeeTheOutageOfAGroupWhoseDownFails() {
+        start(Duration.ZERO);
+        all.testNode("a").runOutcomes.put("down x", new RunOutcome.Failed(Duration.ZERO, "busy"));
+
+        give(Kind.MOVE, "b", "ip", "x");
+
+        assertThat(outages("x", "a", "b", "c")).containsOnly(Outage.POSSIBLE);
+        assertThat(outages("y", "a", "b", "c")).containsOnly(Outage.NONE);
+    }
+
+    @Test
+    void aMoveToAServerThatCannotActIsAnOutage() {
+        start(Duration.ZERO);
+        all.testNode("b").diskStalled = true;
+
+        give(Kind.MOVE, "b", "ip", "x");
+
+        assertTable("y b");
+        assertThat(outages("x", "a", "c")).containsOnly(Outage.POSSIBLE);
+        assertThat(outages("y", "a", "c")).containsOnly(Outage.NONE);
+    }
+
+    @Test
+    void aFailoverThatCannotBeAgreedIsAnOutage() {
+        start(Duration.ZERO);
+        all.testNode("b").diskStalled = true;
+
+        crash("a");
+
+        assertThat(outages("x", "b", "c")).containsOnly(Outage.POSSIBLE);
     }
 }

@@ -9,6 +9,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
@@ -293,6 +294,7 @@ public final class Given {
                 Duration.ofMillis(1),
                 false,
                 false,
-                ReleaseProgress.NONE);
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
     }
 }

@@ -11,6 +11,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.systems.catalog.ResourceAgent;
 import java.time.Duration;
@@ -72,7 +73,8 @@ class LastWillTrackerTest {
                         false,
                         ImmutableSet.of(),
                         Duration.ZERO,
-                        ReleaseProgress.NONE);
+                        ReleaseProgress.NONE,
+                        OverdueGroups.NONE);
         return new Message(header, new Message.LastWill());
     }
 

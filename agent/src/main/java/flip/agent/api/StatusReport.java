@@ -10,6 +10,8 @@ import java.util.Map;
  * @param server that reports
  * @param agent its process
  * @param health the verdict
+ * @param outages data that are on no server. Of those that another server lacks, only the first are
+ *     known
  * @param problems why the verdict is not {@link Health#HEALTHY}, a sentence each
  * @param warnings what the operator should know although all works
  * @param phase sweeping, running, leaving or ended
@@ -35,6 +37,7 @@ public record StatusReport(
         String server,
         AgentProcess agent,
         Health health,
+        List<OutageReport> outages,
         List<String> problems,
         List<String> warnings,
         String phase,
@@ -63,10 +66,17 @@ public record StatusReport(
         /** A quorum is reached, but something is wrong. */
         @com.google.gson.annotations.SerializedName("degraded")
         DEGRADED,
-        /** No quorum is reached, so nothing can be agreed. */
-        @com.google.gson.annotations.SerializedName("no_quorum")
-        NO_QUORUM
+        /** A datum is on no server, or no quorum is reached. */
+        @com.google.gson.annotations.SerializedName("critical")
+        CRITICAL
     }
+
+    /**
+     * A datum that is on no server.
+     *
+     * @param certain false if this server cannot know, as without a quorum
+     */
+    public record OutageReport(String system, String datum, boolean certain) {}
 
     /**
      * The agent's process.

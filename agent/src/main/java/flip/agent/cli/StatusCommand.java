@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {
             "0:The cluster is healthy.",
-            "1:There is a quorum, but something is wrong.",
-            "2:There is no quorum.",
+            "1:Degraded: the cluster works, but something is wrong.",
+            "2:Critical: a datum is on no server, or there is no quorum.",
             "3:No agent answers."
         },
         footer = {"  flip status", "  flip status --watch"})
@@ -70,7 +70,7 @@ public final class StatusCommand implements Callable<Integer> {
         return switch (answer.as(StatusReport::fromJson).health()) {
             case HEALTHY -> 0;
             case DEGRADED -> ExitCode.DEGRADED;
-            case NO_QUORUM -> ExitCode.NO_QUORUM;
+            case CRITICAL -> ExitCode.CRITICAL;
         };
     }
 

@@ -6,17 +6,21 @@ import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.api.StatusReport.OutageReport;
 import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The status of an agent as text for people. */
 final class StatusTable {
+    private static final int MAX_NAMED_OUTAGES = 2;
+
     private final TextColors textColors;
     private final int columns;
 
@@ -59,9 +63,9 @@ final class StatusTable {
 
     private String verdict(StatusReport report) {
         String verdict =
-                report.epoch() == 0
-                        ? "no cluster yet"
-                        : Ascii.toLowerCase(report.health().name()).replace('_', ' ');
+                Ascii.toLowerCase(report.health().name())
+                        + outages(report.outages())
+                        + missingQuorum(report);
         int servers = report.servers().size();
         // No server probes itself.
         long reached =
@@ -81,9 +85,37 @@ final class StatusTable {
                 + (report.phase().equals("running") ? "" : ", " + report.phase())
                 + (reached == servers ? ", all " + servers : ", " + reached + " of " + servers)
                 + " servers reached"
-                + (report.health() == Health.NO_QUORUM
+                + (report.health() == Health.CRITICAL
                         ? ""
                         : ", tolerates " + failures(report.failuresTolerated()));
+    }
+
+    /** Names the first data, as a part of the first line. An alert often shows no other line. */
+    private static String outages(List<OutageReport> all) {
+        if (all.isEmpty()) {
+            return "";
+        }
+        List<OutageReport> named =
+                all.stream()
+                        .sorted(Comparator.comparing(it -> !it.certain()))
+                        .limit(MAX_NAMED_OUTAGES)
+                        .toList();
+        List<String> data = named.stream().map(OutageReport::datum).toList();
+        String subject =
+                all.size() > named.size()
+                        ? String.join(", ", data) + " and more"
+                        : String.join(" and ", data);
+        String verb = all.size() == 1 ? "is" : "are";
+        return ", %s %s on no server"
+                .formatted(
+                        subject, named.stream().allMatch(OutageReport::certain) ? verb : "may be");
+    }
+
+    private static String missingQuorum(StatusReport report) {
+        if (report.epoch() == 0) {
+            return ", no cluster yet";
+        }
+        return report.quorum().have() < report.quorum().need() ? ", no quorum" : "";
     }
 
     private static String failures(int count) {

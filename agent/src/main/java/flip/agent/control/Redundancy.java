@@ -55,7 +55,7 @@ final class Redundancy {
     private static boolean isWorking(ServerId id, SystemSpec spec, NodeStatus status) {
         NodeStatus.ServerStatus server = status.servers().get(id);
         Fitness fitness = status.view().fitness(id, spec.name());
-        return status.view().isUp(id)
+        return status.view().isAvailable(id)
                 && server != null
                 && !server.suspected()
                 && !server.problems().contains(Header.Problem.DISK)

@@ -10,6 +10,7 @@ import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.api.StatusReport.LayersReport;
 import flip.agent.api.StatusReport.Lease;
+import flip.agent.api.StatusReport.OutageReport;
 import flip.agent.api.StatusReport.Quorum;
 import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.api.StatusReport.SystemReport;
@@ -20,6 +21,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
+import flip.systems.NodeStatus.Outage;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -128,10 +130,12 @@ public final class StatusReportBuilder {
         counters.put("contested", status.contested());
         boolean paused =
                 agentPart.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+        List<OutageReport> outages = outages(status);
         return new StatusReport(
                 status.self().value(),
                 agentPart.agent(),
-                quorum ? problems.isEmpty() ? Health.HEALTHY : Health.DEGRADED : Health.NO_QUORUM,
+                health(quorum && outages.isEmpty(), problems),
+                outages,
                 problems,
                 warnings,
                 lower(status.phase()),
@@ -152,6 +156,28 @@ public final class StatusReportBuilder {
                 agentPart.layers(),
                 counters,
                 new Disk(status.persistedBehind(), agentPart.diskTrouble().orElse("")));
+    }
+
+    private static Health health(boolean works, List<String> problems) {
+        if (!works) {
+            return Health.CRITICAL;
+        }
+        return problems.isEmpty() ? Health.HEALTHY : Health.DEGRADED;
+    }
+
+    private static List<OutageReport> outages(NodeStatus status) {
+        List<OutageReport> outages = new ArrayList<>();
+        for (Map.Entry<String, NodeStatus.SystemStatus> system : status.systems().entrySet()) {
+            for (NodeStatus.GroupStatus group : system.getValue().groups().values()) {
+                if (group.outage() != Outage.NONE) {
+                    boolean certain = group.outage() == Outage.CERTAIN;
+                    for (String datum : group.data().keySet()) {
+                        outages.add(new OutageReport(system.getKey(), datum, certain));
+                    }
+                }
+            }
+        }
+        return outages;
     }
 
     private static boolean addQuorum(NodeStatus status, List<String> problems) {

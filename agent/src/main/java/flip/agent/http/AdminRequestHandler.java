@@ -240,7 +240,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     private static Response health(StatusReport report) {
         return Response.json(
-                okIf(report.health() != Health.NO_QUORUM),
+                okIf(report.health() != Health.CRITICAL),
                 GSON.toJson(Map.of("health", report.health(), "problems", report.problems())));
     }
 

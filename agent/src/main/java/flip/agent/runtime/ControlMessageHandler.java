@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
@@ -57,7 +58,8 @@ record ControlMessageHandler(
                         false,
                         ImmutableSet.of(),
                         Duration.ZERO,
-                        ReleaseProgress.NONE);
+                        ReleaseProgress.NONE,
+                        OverdueGroups.NONE);
         network.accept(to, new Message(header, body));
     }
 }

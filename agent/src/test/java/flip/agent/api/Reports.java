@@ -19,6 +19,7 @@ public final class Reports {
                 "flip1",
                 new StatusReport.AgentProcess("1.0", 42, 61_000),
                 health,
+                List.of(),
                 health == Health.HEALTHY ? List.of() : List.of("flip2 is down"),
                 List.of(),
                 "running",

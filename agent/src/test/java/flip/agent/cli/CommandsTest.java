@@ -158,7 +158,7 @@ class CommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"HEALTHY, 0", "DEGRADED, 1", "NO_QUORUM, 2"})
+    @CsvSource({"HEALTHY, 0", "DEGRADED, 1", "CRITICAL, 2"})
     void statusExitsWithTheHealthOfTheCluster(Health health, int code) throws Exception {
         Path socket = folder.resolve("flip.sock");
         try (AdminServer server = AdminServer.bind(socket, source(health))) {

@@ -45,6 +45,7 @@ class StatusReportBuilderTest {
     private boolean leased = true;
     private String otherState = "up";
     private boolean suspected;
+    private NodeStatus.Outage outage = NodeStatus.Outage.NONE;
     private boolean inOtherCluster;
     private ImmutableSortedMap<DatumName, String> rivals = ImmutableSortedMap.of();
     private ImmutableSet<Header.Problem> told = ImmutableSet.of();
@@ -83,7 +84,8 @@ class StatusReportBuilderTest {
                                                 new GroupStatus(
                                                         intended,
                                                         ImmutableSortedMap.of("10.0.0.1", here),
-                                                        ImmutableSortedSet.of(OTHER))))),
+                                                        ImmutableSortedSet.of(OTHER),
+                                                        outage)))),
                         waitingFor,
                         0,
                         4,
@@ -264,8 +266,11 @@ class StatusReportBuilderTest {
     }
 
     @Test
-    void aDatumThatNobodyCanHoldDegrades() {
+    void aDatumThatNobodyCanHoldIsCritical() {
         intended = ImmutableList.of();
+        outage = NodeStatus.Outage.CERTAIN;
+
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
 
         assertThat(report().problems()).containsExactly("nobody can hold ip 10.0.0.1");
     }
@@ -331,7 +336,7 @@ class StatusReportBuilderTest {
     void tooFewVotersAreNoQuorum() {
         reached = 1;
 
-        assertThat(report().health()).isEqualTo(Health.NO_QUORUM);
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
         assertThat(report().problems())
                 .containsExactly("no quorum: 1 of 2 voters reached, 2 needed");
     }
@@ -341,7 +346,7 @@ class StatusReportBuilderTest {
         formed = false;
         waitingFor = Optional.of("no answer yet from flip1");
 
-        assertThat(report().health()).isEqualTo(Health.NO_QUORUM);
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
         assertThat(report().problems()).containsExactly("waiting: no answer yet from flip1");
     }
 }

@@ -12,6 +12,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
@@ -85,7 +86,8 @@ final class MessageForger {
                         ? ImmutableSet.of()
                         : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))),
                 Duration.ZERO,
-                ReleaseProgress.NONE);
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
     }
 
     private static View view(FuzzNode of) {

@@ -124,11 +124,11 @@ class AdminServerTest {
     void healthHasAStatusCodeForMonitors() throws Exception {
         Path well = bind(folder.resolve("well.sock"), Health.HEALTHY).socket();
         Path degraded = bind(folder.resolve("degraded.sock"), Health.DEGRADED).socket();
-        Path alone = bind(folder.resolve("alone.sock"), Health.NO_QUORUM).socket();
+        Path alone = bind(folder.resolve("alone.sock"), Health.CRITICAL).socket();
 
         assertThat(get(well, "/health")).startsWith("HTTP/1.1 200");
         assertThat(get(degraded, "/health")).startsWith("HTTP/1.1 200").contains("degraded");
-        assertThat(get(alone, "/health")).startsWith("HTTP/1.1 503").contains("no_quorum");
+        assertThat(get(alone, "/health")).startsWith("HTTP/1.1 503").contains("critical");
     }
 
     @Test

@@ -8,6 +8,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
@@ -112,7 +113,8 @@ class DatagramSocketsTest {
                         true,
                         ImmutableSet.copyOf(Header.Problem.values()),
                         Duration.ZERO,
-                        ReleaseProgress.NONE);
+                        ReleaseProgress.NONE,
+                        OverdueGroups.NONE);
         Message.Ack ack = new Message.Ack(most, new LeaseGrant(most, most, Duration.ofHours(1)));
 
         byte[] payload = Wire.encode(new Message(header, ack));

@@ -7,6 +7,7 @@ import com.google.common.net.InetAddresses;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
@@ -51,7 +52,8 @@ class UnlistedAddressesTest {
                         false,
                         ImmutableSet.of(),
                         Duration.ZERO,
-                        ReleaseProgress.NONE);
+                        ReleaseProgress.NONE,
+                        OverdueGroups.NONE);
         return new Message(header, body);
     }
 

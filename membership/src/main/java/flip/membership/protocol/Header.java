@@ -25,6 +25,7 @@ import java.time.Duration;
  * @param problems problems of the sender that the status of every server shows
  * @param writeLatency time that the disk of the sender needs for a write
  * @param releaseProgress what the sender has released for a later epoch than {@code settled}
+ * @param overdueGroups what the server should hold, and has lacked for some time
  */
 public record Header(
         ServerId sender,
@@ -41,7 +42,8 @@ public record Header(
         boolean leased,
         ImmutableSet<Problem> problems,
         Duration writeLatency,
-        ReleaseProgress releaseProgress) {
+        ReleaseProgress releaseProgress,
+        OverdueGroups overdueGroups) {
     /** Problem of a server. A later version may know more of them. */
     public enum Problem {
         /** The server lacks data that the plan gives it. */

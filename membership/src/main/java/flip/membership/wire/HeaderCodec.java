@@ -1,11 +1,13 @@
 package flip.membership.wire;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import java.util.Arrays;
 
@@ -13,14 +15,17 @@ import java.util.Arrays;
 final class HeaderCodec {
     private static final int WANTS_OUT = 1;
     private static final int LEASED = 2;
+    private static final int HAS_OVERDUE_GROUPS = 1 << 12;
 
     private HeaderCodec() {}
 
     static void write(WireWriter message, Header header) {
         WireWriter out = new WireWriter();
+        boolean hasOverdue = !header.overdueGroups().equals(OverdueGroups.NONE);
         out.number(
                 (header.wants() == Header.Wants.OUT ? WANTS_OUT : 0)
                         | (header.leased() ? LEASED : 0)
+                        | (hasOverdue ? HAS_OVERDUE_GROUPS : 0)
                         | marks(header.problems()));
         out.id(header.sender());
         out.fixed(header.identity());
@@ -34,6 +39,9 @@ final class HeaderCodec {
         ViewCodec.writeConfigVersion(out, header.configVersion());
         out.duration(header.writeLatency());
         writeProgress(out, header.releaseProgress());
+        if (hasOverdue) {
+            writeOverdue(out, header.overdueGroups());
+        }
         message.part(out);
     }
 
@@ -55,7 +63,8 @@ final class HeaderCodec {
                 (marks & LEASED) != 0,
                 problems(marks),
                 in.duration("the latency of a write"),
-                readProgress(in));
+                readProgress(in),
+                (marks & HAS_OVERDUE_GROUPS) != 0 ? readOverdue(in) : OverdueGroups.NONE);
     }
 
     /** Writes each range as its distance from the one before, and its length. */
@@ -80,6 +89,21 @@ final class HeaderCodec {
             pending.add(Range.closedOpen(start, end));
         }
         return new ReleaseProgress(epoch, pending.build());
+    }
+
+    private static void writeOverdue(WireWriter out, OverdueGroups overdue) {
+        out.number(overdue.configVersion());
+        out.count(overdue.indexes().size(), OverdueGroups.MAX_GROUPS, "overdue groups");
+        overdue.indexes().forEach(out::number);
+    }
+
+    private static OverdueGroups readOverdue(WireReader in) throws WireException {
+        long version = in.number("the version of overdue groups");
+        ImmutableList.Builder<Integer> indexes = ImmutableList.builder();
+        for (int left = in.count(OverdueGroups.MAX_GROUPS, 1, "overdue groups"); left > 0; left--) {
+            indexes.add(in.count(ClusterConfig.MAX_BYTES, 0, "groups before an overdue one"));
+        }
+        return new OverdueGroups(version, indexes.build());
     }
 
     private static int marks(ImmutableSet<Header.Problem> problems) {

@@ -12,6 +12,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryHistory;
@@ -214,7 +215,10 @@ final class RandomMessages {
                         .filter(problem -> random.nextBoolean())
                         .collect(Sets.toImmutableEnumSet()),
                 Duration.ofMillis(random.nextInt(5000)),
-                ReleaseProgress.of(number(), BitSet.valueOf(new long[] {random.nextInt(4096)})));
+                ReleaseProgress.of(number(), BitSet.valueOf(new long[] {random.nextInt(4096)})),
+                random.nextBoolean()
+                        ? OverdueGroups.NONE
+                        : new OverdueGroups(number(), ImmutableList.of(random.nextInt(4096), 0)));
     }
 
     private ServerState serverState() {

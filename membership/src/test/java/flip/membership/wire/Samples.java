@@ -13,6 +13,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryHistory;
@@ -55,7 +56,8 @@ public final class Samples {
                 true,
                 ImmutableSet.of(),
                 Duration.ZERO,
-                ReleaseProgress.NONE);
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
     }
 
     /** Message with the longest numbers. */
@@ -75,7 +77,8 @@ public final class Samples {
                 true,
                 ImmutableSet.of(),
                 Duration.ZERO,
-                ReleaseProgress.NONE);
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
     }
 
     public static View view() {

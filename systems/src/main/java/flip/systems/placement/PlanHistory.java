@@ -87,6 +87,13 @@ public final class PlanHistory {
                                                         .noneMatch(had -> had.contains(server)));
     }
 
+    /** Epoch in which the group got its present owners, or that of the oldest known plan. */
+    public long ownedSince(PlacedGroup group) {
+        TreeMap<Long, ImmutableList<ServerId>> changes =
+                owners.get(group.configuredData().get(0).name());
+        return changes == null || changes.isEmpty() ? first : changes.lastKey();
+    }
+
     /** Owners of the datum before the present ones; empty when they are not known. */
     public ImmutableList<ServerId> previousOwners(DatumName name) {
         TreeMap<Long, ImmutableList<ServerId>> changes = owners.getOrDefault(name, new TreeMap<>());

@@ -8,8 +8,8 @@ public final class ExitCode {
     /** {@code flip status}: there is a quorum, but something is wrong. */
     public static final int DEGRADED = 1;
 
-    /** {@code flip status}: there is no quorum. */
-    public static final int NO_QUORUM = 2;
+    /** {@code flip status}: a datum is on no server, or there is no quorum. */
+    public static final int CRITICAL = 2;
 
     /** {@code flip debug replay}: nothing can be compared. */
     public static final int NOT_COMPARED = 2;
