@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.config.ResourceAgentReader;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
 import flip.agent.os.Interfaces;
@@ -65,7 +66,7 @@ public final class HostMonitor implements AutoCloseable {
      *
      * @param present data whose address is on its interface here, whoever put it there
      * @param absent data whose address is not
-     * @param lacking why this host cannot hold a system, by its name
+     * @param lacking why this host cannot hold a system, or should come last for it, by its name
      */
     public record Findings(
             ImmutableSet<DatumName> present,
@@ -111,6 +112,9 @@ public final class HostMonitor implements AutoCloseable {
 
     /** Findings of the last look, by system. */
     private ImmutableMap<String, Event.Checked> lacking;
+
+    /** Systems that had no kernel lease at the last look, although they should have one. */
+    private ImmutableSet<String> unprotected = ImmutableSet.of();
 
     private volatile ImmutableList<String> problems = ImmutableList.of();
 
@@ -280,10 +284,15 @@ public final class HostMonitor implements AutoCloseable {
             scannedRevision = spec.configuration().version();
             missing.putAll(missingDrivers(clusterSpec, self, drivers.reports()));
             lacking = lacking(missing);
-            if (!lacking.values().stream().allMatch(it -> it.fitness().isDecided())) {
+            Map<String, Event.Checked> findings = missingKernelLeases(spec);
+            unprotected = ImmutableSet.copyOf(findings.keySet());
+            findings.putAll(lacking);
+            if (!findings.values().stream().allMatch(it -> it.fitness().isDecided())) {
                 pause = cableLost ? CARRIER_POLL_PERIOD : RECHECK_DELAY;
             }
-            found.accept(new Findings(network.present(), network.absent(), lacking));
+            found.accept(
+                    new Findings(
+                            network.present(), network.absent(), ImmutableMap.copyOf(findings)));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
         }
@@ -319,6 +328,35 @@ public final class HostMonitor implements AutoCloseable {
                                                 : Fitness.FALLING,
                                         reason)));
         return ImmutableMap.copyOf(all);
+    }
+
+    /**
+     * Finds the systems for which this host comes last. That, too, counts at the second look, so
+     * nothing moves if all servers lack kernel leases.
+     */
+    private Map<String, Event.Checked> missingKernelLeases(ClusterSpec inForce) {
+        Map<String, DriverStatus> states = drivers.reports();
+        Map<String, Event.Checked> findings = new TreeMap<>();
+        for (SystemSpec spec : inForce.systems().values()) {
+            DriverStatus state = states.get(spec.resourceAgent().name(Verb.ALIVE));
+            // Replicated data have no order of servers: they would only lose a copy.
+            if (state == null
+                    || spec.kind() == SystemSpec.Kind.REPLICATE
+                    || !spec.servers().contains(self)) {
+                continue;
+            }
+            boolean known = unprotected.contains(spec.name());
+            if ((state.isReady() ? state.lacksKernelLeases() : known)
+                    && ResourceAgentReader.hasKernelLease(spec)) {
+                findings.put(
+                        spec.name(),
+                        new Event.Checked(
+                                spec.name(),
+                                known ? Fitness.AVOIDED : Fitness.FALLING,
+                                "this host has no kernel lease; `flip doctor` there says why"));
+            }
+        }
+        return findings;
     }
 
     private void lookAtTools() {

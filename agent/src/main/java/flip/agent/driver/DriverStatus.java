@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import com.google.common.base.Splitter;
 import java.time.Duration;
 
 /**
@@ -22,5 +23,10 @@ public record DriverStatus(
     /** Returns whether the driver takes requests. */
     public boolean isReady() {
         return phase == Supervisor.Phase.READY;
+    }
+
+    /** Returns whether the driver has said that this host has no kernel leases. */
+    public boolean lacksKernelLeases() {
+        return Splitter.on(' ').splitToList(capabilities).contains("kernel_lease=none");
     }
 }

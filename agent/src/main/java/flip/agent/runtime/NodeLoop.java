@@ -259,6 +259,8 @@ public final class NodeLoop implements World {
         if (event instanceof Event.DriverEnded ended) {
             nodeServices.drivers().acknowledgeExit(ended.driver());
             hostMonitor.ifPresent(HostMonitor::changed);
+        } else if (event instanceof Event.DriverReady) {
+            hostMonitor.ifPresent(HostMonitor::scheduleScan);
         }
         driverAdapter.renew();
         watchAdapter.renew();

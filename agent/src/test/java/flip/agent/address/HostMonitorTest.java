@@ -1,6 +1,7 @@
 package flip.agent.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
 import flip.agent.config.ConfigurationFile;
@@ -10,16 +11,21 @@ import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
 import flip.agent.driver.Supervisor;
 import flip.agent.script.ScriptResolver;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,5 +133,45 @@ class HostMonitorTest {
                 drivers,
                 resourceAgent -> Optional.empty(),
                 found::complete);
+    }
+
+    @Test
+    void aHostWithoutKernelLeasesIsAvoidedWhereTheyAreConfigured() throws IOException {
+        Path script =
+                Files.writeString(
+                        folder.resolve("own"),
+                        "#!/bin/sh\necho hello 1 kernel_lease=none\nwhile read -r id rest; do echo $id ok 1; done\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        ClusterSpec leased =
+                catalogWith("\"driver\": \"own\", \"kernel_lease\": true", "10.0.0.2", "\"1\"");
+        List<List<Fitness>> found = new CopyOnWriteArrayList<>();
+
+        try (DriverRegistry drivers =
+                        new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
+                HostMonitor monitor =
+                        new HostMonitor(
+                                A,
+                                OWN,
+                                leased,
+                                HostMonitor.scanOnce(leased, A, OWN),
+                                drivers,
+                                name -> Optional.empty(),
+                                it ->
+                                        found.add(
+                                                it.lacking().values().stream()
+                                                        .map(Event.Checked::fitness)
+                                                        .toList()))) {
+            drivers.use(Set.of("own"), Duration.ofMinutes(1));
+            await().until(
+                            () ->
+                                    drivers.reports().values().stream()
+                                            .anyMatch(DriverStatus::isReady));
+            monitor.start(() -> false);
+            await().until(() -> found.contains(List.of(Fitness.AVOIDED)));
+            assertThat(found.get(0)).containsExactly(Fitness.FALLING);
+
+            monitor.use(clusterSpec("own", "10.0.0.2", "\"1\""));
+            await().until(() -> found.contains(List.<Fitness>of()));
+        }
     }
 }
