@@ -319,7 +319,7 @@ class AgentClusterTest {
                         writer);
 
         assertThat(code).isNotZero();
-        assertThat(output.toString()).contains("0 voters may fail, instead of 1", "--yes");
+        assertThat(output.toString()).contains("tolerates 0 failed voters instead of 1", "--yes");
         assertThat(flip("status", "-s", socket("flip")).out()).contains("tolerates 1 more failure");
         assertThat(flip("server", "remove", "flip1", "--dry-run", "-s", socket("flip")).out())
                 .contains("system ip has no standby");
@@ -355,6 +355,7 @@ class AgentClusterTest {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");
         flip("drain", "flip", "-s", socket("flip"));
+        assertThat(report("flip").failuresTolerated()).isZero();
 
         stop("flip1");
 

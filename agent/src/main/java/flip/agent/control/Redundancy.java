@@ -3,6 +3,7 @@ package flip.agent.control;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
@@ -38,12 +39,21 @@ final class Redundancy {
             for (DataGroup group : spec.groups()) {
                 long able =
                         working.stream()
-                                .filter(id -> Placement.isAble(spec, status.view(), id, group))
+                                .filter(id -> canTake(id, spec, group, status.view()))
                                 .count();
                 spare = Math.min(spare, able - 1);
             }
         }
         return (int) Math.max(0, spare);
+    }
+
+    /**
+     * A server that is avoided, or waits for a failback, is excluded only while it is not needed.
+     */
+    private static boolean canTake(ServerId id, SystemSpec spec, DataGroup group, View view) {
+        return view.fitness(id, spec.name()) == Fitness.FIT
+                ? Placement.isAble(spec, view, id, group)
+                : group.blockingConstraint(id).isEmpty();
     }
 
     private static boolean canVote(NodeStatus.ServerStatus server) {
@@ -69,7 +79,7 @@ final class Redundancy {
         int spare = spareVoters(next);
         if (spare < spareVoters(before)) {
             losses.add(
-                    "after this change, %d %s may fail, instead of %d"
+                    "after this change, the quorum tolerates %d failed %s instead of %d"
                             .formatted(
                                     spare, spare == 1 ? "voter" : "voters", spareVoters(before)));
         }

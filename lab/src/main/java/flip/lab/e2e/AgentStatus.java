@@ -79,6 +79,11 @@ public record AgentStatus(JsonObject json) {
                 .getAsString();
     }
 
+    /** How many more servers may fail. */
+    public int failuresTolerated() {
+        return json.get("failures_tolerated").getAsInt();
+    }
+
     /** Sentences that say why the server does not call the cluster healthy. */
     public List<String> problems() {
         return sentences("problems");

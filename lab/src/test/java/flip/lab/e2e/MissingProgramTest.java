@@ -7,11 +7,13 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A server lacks a program without which its driver does not start. */
+/** A server lacks a program that its driver needs. */
 @NeedsNamespaces
 class MissingProgramTest {
     /** In a file system of its own. */
     private static final String WITHOUT_PERL = "mount --bind /dev/null \"$(command -v perl)\"";
+
+    private static final String WITHOUT_NFT = "mount --bind /dev/null \"$(command -v nft)\"";
 
     @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
@@ -35,5 +37,16 @@ class MissingProgramTest {
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitAnswer(SECOND, "flip");
         fixture.assertNothingMovesFor(Duration.ofSeconds(8));
+
+        // Without nft the driver works, so the server comes last, and is still a standby.
+        fixture.crash("flip1");
+        fixture.host("flip1").boot();
+        fixture.agents().startAfter("flip1", WITHOUT_NFT);
+
+        fixture.awaitProblem("flip2", "flip1 is avoided for ip: flip1 has no kernel lease");
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        fixture.awaitStatus("flip2", status -> status.failuresTolerated() == 1);
+        fixture.crash("flip");
+        fixture.awaitAnswer(FIRST, "flip1");
     }
 }
