@@ -173,6 +173,7 @@ final class Acquirer {
                 .filter(
                         configuredDatum ->
                                 holdings.state(configuredDatum.name()) != HoldingState.ALIVE)
+                .filter(configuredDatum -> !rollbacks.isSkipped(configuredDatum.name()))
                 .findFirst()
                 .map(rollbacks::choose);
     }

@@ -138,7 +138,7 @@ final class Reconciler {
         actions.addAll(desiredState.planned(plan));
         pendingGroups.planned(now, plan);
         holdings.planned(plan);
-        rollbacks.planned(plan);
+        rollbacks.planned(before, plan);
         trigger.change();
     }
 

@@ -8,9 +8,12 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +23,9 @@ import java.util.stream.Stream;
  * alive} fails all the same, the former settings are acquired again. The new ones get another try
  * only when they change, or after a failback, because each try is an outage. None of this delays a
  * release that the plan or the lease demands.
+ *
+ * <p>A datum that is added to a working group is such a change, too. If it fails, the group goes on
+ * without it until the next revision.
  */
 final class Rollbacks {
     /**
@@ -34,6 +40,12 @@ final class Rollbacks {
     private final DesiredState desiredState;
     private final Holdings holdings;
     private final Map<DatumName, Update> updates = new TreeMap<>();
+
+    /** Data that were added to a group while it worked here, and those of them that have failed. */
+    private final Set<DatumName> added = new TreeSet<>();
+
+    private final Set<DatumName> skipped = new TreeSet<>();
+
     private Event.Validated validation = new Event.Validated(-1, ImmutableSortedSet.of());
 
     /** Resource agents of the former settings. Each step asks for them. */
@@ -52,7 +64,13 @@ final class Rollbacks {
     }
 
     /** Takes the plan that has just come into force. */
-    void planned(Plan plan) {
+    void planned(Plan before, Plan plan) {
+        added.removeIf(name -> !desiredState.isGivenHere(name));
+        skipped.retainAll(added);
+        if (!before.view().configVersion().equals(plan.view().configVersion())) {
+            skipped.clear();
+            plan.ours().forEach(placed -> findAdded(before, placed));
+        }
         updates.keySet().removeIf(name -> !desiredState.isGivenHere(name));
         for (Holding holding : holdings.all()) {
             ConfiguredDatum held = holding.configuredDatum();
@@ -80,6 +98,26 @@ final class Rollbacks {
                 formerSettings()
                         .map(it -> it.spec().resourceAgent())
                         .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private void findAdded(Plan before, PlacedGroup placed) {
+        List<DatumName> names =
+                placed.configuredData().stream().map(ConfiguredDatum::name).toList();
+        if (names.stream().anyMatch(name -> holdings.state(name) == HoldingState.ALIVE)) {
+            names.stream().filter(name -> before.find(name).isEmpty()).forEach(added::add);
+        }
+    }
+
+    /**
+     * Notes that {@code alive} has failed for a datum. Returns whether its group goes on without
+     * it.
+     */
+    boolean trySkip(DatumName name) {
+        return added.contains(name) && skipped.add(name);
+    }
+
+    boolean isSkipped(DatumName name) {
+        return skipped.contains(name);
     }
 
     /** Returns whether a datum may be released, to be acquired with the settings in force. */
@@ -116,7 +154,12 @@ final class Rollbacks {
     /** Notes that a group is completely held. */
     void acquired(PlacedGroup placed) {
         for (ConfiguredDatum datum : placed.configuredData()) {
-            if (holdings.find(datum.name()).orElseThrow().configuredDatum().worksLike(datum)) {
+            if (!isSkipped(datum.name())
+                    && holdings.find(datum.name())
+                            .orElseThrow()
+                            .configuredDatum()
+                            .worksLike(datum)) {
+                added.remove(datum.name());
                 updates.remove(datum.name());
             }
         }
@@ -133,6 +176,8 @@ final class Rollbacks {
 
     /** Forgets all former settings, because this incarnation ends. */
     void clear() {
+        added.clear();
+        skipped.clear();
         updates.clear();
     }
 
@@ -145,7 +190,7 @@ final class Rollbacks {
 
     /** Returns whether any datum is not held with the settings in force yet. */
     boolean isAnyOutdated() {
-        return !updates.isEmpty();
+        return !updates.isEmpty() || !skipped.isEmpty();
     }
 
     /** Settings that may be acquired again. The persistent state must list them (I3). */

@@ -97,6 +97,15 @@ final class RunResults {
                 }
             }
             case NOT_ACQUIRED -> {
+                if (rollbacks.trySkip(holding.name())) {
+                    publish(
+                            new Notice.Warned(
+                                    placed
+                                            + " goes on without its new datum "
+                                            + holding.name().datum()
+                                            + ": correct that, or try again with `flip failback`"));
+                    return;
+                }
                 if (rollbacks.failed(placed, holding.configuredDatum(), reason)) {
                     publish(
                             new Notice.Warned(

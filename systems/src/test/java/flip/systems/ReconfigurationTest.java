@@ -152,6 +152,28 @@ class ReconfigurationTest {
     }
 
     @Test
+    void aNewDatumThatFailsDoesNotTakeItsGroupAlong() {
+        ReconcilerFixture stage = holding(CATALOG);
+        DataGroup grown =
+                new DataGroup(
+                        "1",
+                        ImmutableList.of(group("0").data().get(0), group("1").data().get(0)),
+                        ImmutableList.of());
+        ClusterSpec next =
+                clusterSpec(1, SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(grown)));
+        stage.says("b", 2);
+        stage.says("c", 2);
+        stage.installs(view(2, next, "a", "b", "c"), next);
+        assertThat(stage.reconcile()).contains("alive 0");
+
+        assertThat(stage.failsToAcquire("0")).containsExactly("down 0");
+
+        assertThat(stage.releases("0")).isEmpty();
+        assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
+        assertThat(stage.reconciler.rollbacks().isAnyOutdated()).isTrue();
+    }
+
+    @Test
     void aRollbackThatFailsIsAnOrdinaryFailure() {
         ReconcilerFixture stage = rollingBack();
 
