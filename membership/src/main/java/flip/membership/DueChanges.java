@@ -11,6 +11,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import flip.membership.wire.ConditionCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,7 @@ final class DueChanges {
                 (ends ? generations : changes).add(change.get());
             }
         }
+        conditions(known, changes);
         exclusions(known, changes);
         self.knownConfigs()
                 .candidate(now)
@@ -182,6 +184,15 @@ final class DueChanges {
                         voter.equals(self.id())
                                 || (self.members().identity(voter, identity).offers(configuration)
                                         && self.isReached(now, voter, identity)));
+    }
+
+    private void conditions(View known, List<Change> changes) {
+        for (Change.SetConditions set : self.exclusionRequests().conditionChanges(known)) {
+            if (isUpOrComing(set.server(), known, changes)
+                    && ConditionCodec.hasRoom(known.conditions(), set.server(), set.conditions())) {
+                changes.add(set);
+            }
+        }
     }
 
     private void exclusions(View known, List<Change> changes) {

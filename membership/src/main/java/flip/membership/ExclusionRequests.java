@@ -3,9 +3,11 @@ package flip.membership;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import flip.membership.protocol.Change;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.time.Duration;
@@ -16,17 +18,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Latest exclusion request of each server. A request counts while its incarnation is up in the
- * known view, or newer than that view's. Requests of ended incarnations do not count, because
- * voters would refuse them for ever. An incarnation may ask before it is up, so that its first view
- * already respects the request.
+ * Latest exclusion request of each server, with its conditions. A request counts while its
+ * incarnation is up in the known view, or newer than that view's. Requests of ended incarnations do
+ * not count, because voters would refuse them for ever. An incarnation may ask before it is up, so
+ * that its first view already respects the request.
  */
 final class ExclusionRequests {
     private record Asked(
             Moment heardAt,
             Incarnation incarnation,
             long sequenceNumber,
-            ImmutableList<Exclusion> exclusions) {}
+            ImmutableList<Exclusion> exclusions,
+            ServerConditions conditions) {}
 
     private final TreeMap<ServerId, Asked> asked = new TreeMap<>();
 
@@ -36,7 +39,8 @@ final class ExclusionRequests {
             ServerId by,
             Incarnation incarnation,
             long sequenceNumber,
-            ImmutableList<Exclusion> groups) {
+            ImmutableList<Exclusion> groups,
+            ServerConditions conditions) {
         Asked before = asked.get(by);
         boolean own = groups.stream().allMatch(exclusion -> exclusion.server().equals(by));
         // Sequence numbers are comparable only within one identity. A new disk begins anywhere.
@@ -44,7 +48,7 @@ final class ExclusionRequests {
                 && (before == null
                         || before.incarnation().identity() != incarnation.identity()
                         || before.sequenceNumber() <= sequenceNumber)) {
-            asked.put(by, new Asked(now, incarnation, sequenceNumber, groups));
+            asked.put(by, new Asked(now, incarnation, sequenceNumber, groups, conditions));
         }
     }
 
@@ -102,14 +106,46 @@ final class ExclusionRequests {
         return ended;
     }
 
-    /** Returns whether the exclusions of a server in the view differ from its request. */
-    boolean isPending(ServerId server, View view) {
-        return asked.containsKey(server)
-                && !Sets.filter(view.exclusions(), exclusion -> exclusion.server().equals(server))
-                        .equals(ImmutableSet.copyOf(of(server)));
+    /** Returns whether the latest request of the server has exactly these conditions. */
+    boolean wants(Change.SetConditions change, View known) {
+        return ofTheLiving(change.server(), known)
+                .filter(request -> request.conditions().equals(change.conditions()))
+                .isPresent();
     }
 
-    /** Returns the latest request of a server. */
+    /** Returns a change for each server that reports other conditions than the view has. */
+    List<Change.SetConditions> conditionChanges(View view) {
+        List<Change.SetConditions> changes = new ArrayList<>();
+        asked.forEach(
+                (server, request) -> {
+                    if (isLiving(view, server, request.incarnation())
+                            && !request.conditions().equals(view.conditionsOf(server))) {
+                        changes.add(new Change.SetConditions(server, request.conditions()));
+                    }
+                });
+        return changes;
+    }
+
+    /** Returns whether the view differs from the request of a server. */
+    boolean isPending(ServerId server, View view) {
+        return asked.containsKey(server)
+                && !(conditionsOf(server).equals(view.conditionsOf(server))
+                        && Sets.filter(view.exclusions(), it -> it.server().equals(server))
+                                .equals(ImmutableSet.copyOf(of(server))));
+    }
+
+    /** Returns whether a server has neither exclusions nor conditions to report. */
+    boolean isEmpty(ServerId server) {
+        return of(server).isEmpty() && conditionsOf(server).isEmpty();
+    }
+
+    /** Returns the conditions in the latest request of a server. */
+    ServerConditions conditionsOf(ServerId server) {
+        Asked request = asked.get(server);
+        return request == null ? ServerConditions.NONE : request.conditions();
+    }
+
+    /** Returns the exclusions in the latest request of a server. */
     ImmutableList<Exclusion> of(ServerId server) {
         Asked request = asked.get(server);
         return request == null ? ImmutableList.of() : request.exclusions();

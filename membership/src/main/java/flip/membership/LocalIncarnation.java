@@ -340,7 +340,7 @@ final class LocalIncarnation {
         releaseProgress = ReleaseProgress.NONE;
         releaseSlow = false;
         releaseSlowAt = Moment.FOREVER;
-        if (!self.exclusionRequests().of(self.id()).isEmpty()) {
+        if (!self.exclusionRequests().isEmpty(self.id())) {
             mature = false;
             exclusionsKnownAt = now.plus(self.pingTimeout());
         }

@@ -13,6 +13,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.util.List;
@@ -183,7 +184,9 @@ public final class Membership {
 
     private void startIncarnation(Moment now, Effects effects) {
         if (local.tryStart(now, installed.epoch())) {
-            rememberExclusions(self.exclusionRequests().of(self.id()));
+            rememberExclusions(
+                    self.exclusionRequests().of(self.id()),
+                    self.exclusionRequests().conditionsOf(self.id()));
             effects.note(
                     new Notice.IncarnationStarted(local.incarnation().number(), local.wants()));
             // The exclusions go out before any server hears that this incarnation wants up.
@@ -321,18 +324,28 @@ public final class Membership {
         return recoveryProtocol.outcome();
     }
 
-    private void rememberExclusions(ImmutableList<Exclusion> groups) {
+    private void rememberExclusions(ImmutableList<Exclusion> groups, ServerConditions conditions) {
         // This request never expires.
         self.exclusionRequests()
-                .asked(Moment.FOREVER, self.id(), local.incarnation(), Long.MAX_VALUE, groups);
+                .asked(
+                        Moment.FOREVER,
+                        self.id(),
+                        local.incarnation(),
+                        Long.MAX_VALUE,
+                        groups,
+                        conditions);
     }
 
-    /** Asks to exclude this server from these groups, and from no others. */
-    public List<Effect> requestExclusions(Moment now, List<Exclusion> groups) {
+    /**
+     * Asks to exclude this server from these groups, and from no others. Reports its conditions,
+     * too.
+     */
+    public List<Effect> requestExclusions(
+            Moment now, List<Exclusion> groups, ServerConditions conditions) {
         Effects effects = begin(now);
-        rememberExclusions(ImmutableList.copyOf(groups));
+        rememberExclusions(ImmutableList.copyOf(groups), conditions);
         dispatcher.sendExclusions(effects);
-        if (groups.isEmpty()) {
+        if (groups.isEmpty() && conditions.isEmpty()) {
             local.noExclusions();
             markMature(now, effects);
         }

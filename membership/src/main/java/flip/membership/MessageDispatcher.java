@@ -1,8 +1,6 @@
 package flip.membership;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.ImmutableList;
-import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
@@ -115,7 +113,8 @@ final class MessageDispatcher {
                                 from,
                                 incarnation,
                                 header.sequenceNumber(),
-                                request.exclusions());
+                                request.exclusions(),
+                                request.conditions());
             }
         } else if (body instanceof Message.Contacts contacts) {
             effects.note(new Notice.ContactsHeard(contacts.text()));
@@ -134,12 +133,12 @@ final class MessageDispatcher {
      * from before a restart may have exclusions that the next one lacks.
      */
     private void tellExclusions(ServerId to, Effects effects) {
-        ImmutableList<Exclusion> groups = self.exclusionRequests().of(self.id());
+
         Incarnation incarnation = local.incarnation();
-        if (!groups.isEmpty()
+        if (!self.exclusionRequests().isEmpty(self.id())
                 && incarnation.number() > 0
                 && !self.knownView().isUp(self.id(), incarnation)) {
-            effects.send(to, new Message.ExclusionRequest(incarnation.number(), groups));
+            effects.send(to, ownRequest());
         }
     }
 
@@ -157,11 +156,16 @@ final class MessageDispatcher {
     void sendExclusions(Effects effects) {
         long incarnation = local.incarnation().number();
         if (incarnation > 0) {
-            Message.ExclusionRequest all =
-                    new Message.ExclusionRequest(
-                            incarnation, self.exclusionRequests().of(self.id()));
+            Message.ExclusionRequest all = ownRequest();
             self.members().all().forEach(member -> effects.send(member.id(), all));
         }
+    }
+
+    private Message.ExclusionRequest ownRequest() {
+        return new Message.ExclusionRequest(
+                local.incarnation().number(),
+                self.exclusionRequests().of(self.id()),
+                self.exclusionRequests().conditionsOf(self.id()));
     }
 
     /** Sends a message to each other server that is up. */

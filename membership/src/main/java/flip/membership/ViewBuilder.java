@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ClusterConfig;
@@ -13,10 +14,12 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
+import flip.membership.wire.ConditionCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,7 @@ final class ViewBuilder {
     private final Rules rules;
     private final TreeMap<ServerId, ServerState> serverStates;
     private final TreeSet<Exclusion> exclusions;
+    private final TreeMap<ServerId, ServerConditions> conditions;
     private final List<Change> made = new ArrayList<>();
     private long generation;
     private ConfigVersion configVersion;
@@ -44,6 +48,7 @@ final class ViewBuilder {
         this.rules = rules;
         serverStates = new TreeMap<>(base.serverStates());
         exclusions = new TreeSet<>(base.exclusions());
+        conditions = new TreeMap<>(base.conditions());
         generation = base.generation();
         configVersion = base.configVersion();
         longestBinding = base.longestBinding();
@@ -92,6 +97,7 @@ final class ViewBuilder {
                 configuration.quorumOf(voters),
                 new ServerStates(serverStates.build()),
                 ImmutableSortedSet.of(),
+                ImmutableSortedMap.of(),
                 recoveryHistory);
     }
 
@@ -131,8 +137,10 @@ final class ViewBuilder {
                     .filter(found -> made.isEmpty() || !base.endsGeneration(found))
                     .map(this::configure)
                     .isPresent();
+        } else if (change instanceof Change.SetConditions set) {
+            return setConditions(set.server(), set.conditions());
         } else if (change instanceof Change.Exclude exclude) {
-            return isUp(exclude.exclusion())
+            return isUp(exclude.exclusion().server())
                     && kept().size() < View.MAX_EXCLUSIONS
                     && exclusions.add(exclude.exclusion());
         }
@@ -209,8 +217,24 @@ final class ViewBuilder {
         return configuration;
     }
 
-    private boolean isUp(Exclusion exclusion) {
-        ServerState serverState = serverStates.get(exclusion.server());
+    private boolean setConditions(ServerId server, ServerConditions next) {
+        if (!isUp(server)
+                || next.equals(conditions.getOrDefault(server, ServerConditions.NONE))
+                || !ConditionCodec.hasRoom(keptConditions(), server, next)) {
+            return false;
+        }
+        conditions.put(server, next);
+        return true;
+    }
+
+    private ImmutableSortedMap<ServerId, ServerConditions> keptConditions() {
+        return ImmutableSortedMap.copyOf(
+                Maps.filterEntries(
+                        conditions, it -> isUp(it.getKey()) && !it.getValue().isEmpty()));
+    }
+
+    private boolean isUp(ServerId server) {
+        ServerState serverState = serverStates.get(server);
         return serverState != null && serverState.state() == ServerState.State.UP;
     }
 
@@ -219,7 +243,7 @@ final class ViewBuilder {
      * never came back, nobody would end its exclusions.
      */
     private ImmutableSortedSet<Exclusion> kept() {
-        return ImmutableSortedSet.copyOf(Sets.filter(exclusions, this::isUp));
+        return ImmutableSortedSet.copyOf(Sets.filter(exclusions, it -> isUp(it.server())));
     }
 
     ImmutableList<Change> made() {
@@ -236,6 +260,7 @@ final class ViewBuilder {
                 quorum,
                 new ServerStates(serverStates),
                 kept(),
+                keptConditions(),
                 recoveryHistory);
     }
 }

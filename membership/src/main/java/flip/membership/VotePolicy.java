@@ -68,6 +68,10 @@ final class VotePolicy {
             return admit(now, admit);
         } else if (change instanceof Change.Configure configure) {
             return configure(now, configure);
+        } else if (change instanceof Change.SetConditions set) {
+            return self.exclusionRequests().wants(set, self.knownView())
+                    ? AGREED
+                    : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Exclude exclude) {
             return wants(exclude.exclusion()).orElse(false) ? AGREED : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Include include) {

@@ -10,6 +10,7 @@ import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
@@ -254,7 +255,7 @@ final class MembershipCluster {
     void excluding(String process, String system, String... groups) {
         Stream<Exclusion> all =
                 Stream.of(groups).map(group -> new Exclusion(id(process), system, group));
-        perform(process, get(process).requestExclusions(now, all.toList()));
+        perform(process, get(process).requestExclusions(now, all.toList(), ServerConditions.NONE));
     }
 
     boolean isRunning(String process) {

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import flip.membership.Notice;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
 import java.time.Duration;
@@ -38,8 +39,12 @@ sealed interface Action {
     /** Tell the membership that all is released, or each {@code down} that is left has failed. */
     record ReportReleased() implements Action {}
 
-    /** Ask that this server is not given these groups for now. The list replaces the last one. */
-    record Exclude(ImmutableList<Exclusion> exclusions) implements Action {}
+    /**
+     * Ask that this server is not given these groups for now, and report its conditions. Both
+     * replace the last ones.
+     */
+    record Exclude(ImmutableList<Exclusion> exclusions, ServerConditions conditions)
+            implements Action {}
 
     /** Announce to the network that this server holds the datum. */
     record Defend(DatumName name) implements Action {}

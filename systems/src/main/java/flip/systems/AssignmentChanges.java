@@ -4,9 +4,12 @@ import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
 import flip.membership.Notice;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
-import flip.membership.protocol.ServerCondition;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.placement.PlacedGroup;
@@ -81,30 +84,39 @@ final class AssignmentChanges {
     private static List<Action> fitnessChanges(View before, Plan plan) {
         View after = plan.view();
         List<Action> changes = new ArrayList<>();
-        for (ServerCondition serverCondition : before.serverConditions()) {
-            if (serverCondition.fitness() != Fitness.FIT
-                    && after.isUp(serverCondition.server())
-                    && after.fitness(serverCondition.server(), serverCondition.system())
-                            == Fitness.FIT) {
-                changes.add(
-                        new Action.Publish(
-                                new Notice.FitnessAgreed(
-                                        serverCondition.server()
-                                                + " is fit for "
-                                                + serverCondition.system(),
-                                        false)));
+        for (ServerId server : Sets.filter(after.serverStates().keySet(), after::isUp)) {
+            ServerConditions former = before.conditionsOf(server);
+            ServerConditions present = after.conditionsOf(server);
+            for (String system : Sets.union(former.health().keySet(), present.health().keySet())) {
+                HealthCondition was = former.healthOf(system);
+                HealthCondition health = present.healthOf(system);
+                if (health.fitness() != was.fitness() || !health.reason().equals(was.reason())) {
+                    boolean unfit = health.fitness() == Fitness.UNFIT;
+                    changes.add(
+                            agreed(
+                                    health.sentence(server, system)
+                                            + (unfit ? stays(server, system, plan) : ""),
+                                    unfit));
+                }
             }
-        }
-        for (ServerCondition serverCondition : after.serverConditions()) {
-            if (!before.exclusions().contains(serverCondition.entry())) {
+            for (Fence fence : Sets.difference(present.fenced(), former.fenced())) {
                 changes.add(
-                        new Action.Publish(
-                                new Notice.FitnessAgreed(
-                                        serverCondition.sentence() + stays(serverCondition, plan),
-                                        serverCondition.fitness() == Fitness.UNFIT)));
+                        agreed(
+                                server
+                                        + " has ended a fence for "
+                                        + fence.system()
+                                        + ": "
+                                        + fence.server()
+                                        + ", incarnation "
+                                        + fence.incarnation().number(),
+                                false));
             }
         }
         return changes;
+    }
+
+    private static Action agreed(String sentence, boolean isWarning) {
+        return new Action.Publish(new Notice.FitnessAgreed(sentence, isWarning));
     }
 
     /** Why a group moves, as a part of a sentence; empty for the first plan. */
@@ -152,9 +164,8 @@ final class AssignmentChanges {
         return Placement.obstacle(there.spec(), plan.view(), server, there.group());
     }
 
-    private static String stays(ServerCondition serverCondition, Plan plan) {
-        return serverCondition.fitness() == Fitness.UNFIT
-                        && plan.owners(serverCondition.system()).contains(serverCondition.server())
+    private static String stays(ServerId server, String system, Plan plan) {
+        return plan.owners(system).contains(server)
                 ? "; it keeps its data while no other server is known to be fit"
                 : "";
     }

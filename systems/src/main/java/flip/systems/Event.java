@@ -2,6 +2,7 @@ package flip.systems;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;

@@ -2,10 +2,8 @@ package flip.systems;
 
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
-import flip.membership.protocol.Exclusion;
-import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Moment;
-import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -20,7 +18,7 @@ import java.util.Set;
 
 /**
  * Fences that the data of a system wait for. The first server of the system that is up runs them,
- * and tells the others by a {@link ServerCondition}.
+ * and tells the others in its {@link ServerConditions}.
  */
 final class Fences {
     private final ServerId self;
@@ -31,7 +29,7 @@ final class Fences {
 
     private final Set<Fence> ended = new LinkedHashSet<>();
     private final List<Fence> due = new ArrayList<>();
-    private final List<Exclusion> serverConditions = new ArrayList<>();
+    private final List<Fence> reported = new ArrayList<>();
 
     Fences(ServerId self, List<Action> actions) {
         this.self = self;
@@ -48,7 +46,7 @@ final class Fences {
             open.clear(); // The waits begin again after the pause.
             return;
         }
-        serverConditions.clear();
+        reported.clear();
         List<Fence> all = new ArrayList<>();
         for (SystemSpec spec : plan.systems().values()) {
             if (spec.supervision().fence().isPresent() && spec.servers().contains(self)) {
@@ -72,7 +70,7 @@ final class Fences {
                         leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER,
                         Moment::earlier);
         if (spec.servers().stream()
-                .anyMatch(by -> view.exclusions().contains(serverCondition(by, fence)))) {
+                .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
             ended.add(fence);
         } else if (!until.isAfter(now) && ended.add(fence)) {
             actions.add(
@@ -87,7 +85,7 @@ final class Fences {
         boolean first =
                 spec.servers().stream().filter(view::isAvailable).limit(1).anyMatch(self::equals);
         if (first && ended.contains(fence)) {
-            serverConditions.add(serverCondition(self, fence));
+            reported.add(fence);
         } else if (first && leased) {
             due.add(fence);
         }
@@ -108,17 +106,6 @@ final class Fences {
         return needed;
     }
 
-    private static Exclusion serverCondition(ServerId by, Fence fence) {
-        Incarnation incarnation = fence.incarnation();
-        String which =
-                fence.server()
-                        + ", identity "
-                        + Long.toHexString(incarnation.identity())
-                        + ", incarnation "
-                        + incarnation.number();
-        return new ServerCondition(by, fence.system(), ServerCondition.FENCED, which).entry();
-    }
-
     /** Returns whether data of the system may be acquired. */
     boolean allow(SystemSpec spec) {
         return open.isEmpty()
@@ -135,8 +122,9 @@ final class Fences {
         return due.isEmpty() ? List.of() : List.copyOf(due);
     }
 
-    List<Exclusion> serverConditions() {
-        return serverConditions;
+    /** Ended fences that this server tells the others of. */
+    List<Fence> reported() {
+        return reported;
     }
 
     Moment wakeAt() {

@@ -1,9 +1,8 @@
 package flip.systems;
 
-import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
-import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.Supervision;
@@ -11,29 +10,28 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 
 /**
- * Fitness of this server for one system, and whether it asks to be excluded for that.
+ * Fitness of this server for one system, and whether it stands by for that reason.
  *
- * <p>A plan has no memory. The exclusions are that memory. A server that is not fit stays excluded
- * while it has no data. An owner does not ask while no better server is there. So data stay where
- * they are when all servers fail.
+ * <p>A plan has no memory. {@link HealthCondition#standby} is that memory. A server that is not fit
+ * stands by while it has no data. An owner does not stand by while no better server is there. So
+ * data stay where they are when all servers fail.
  */
 final class LocalFitness {
     private final ServerId self;
     private final String system;
     private Fitness checked = Fitness.FIT;
     private String reason = "";
-    private boolean excluded;
+    private boolean standby;
 
     /** Whether this server lost its data, and they do not return yet. */
     private boolean waiting;
 
     private Moment failbackAt = Moment.FOREVER;
 
-    /** Moment at which {@link #excluded} changes although no server is better or worse. */
+    /** Moment at which {@link #standby} changes although no server is better or worse. */
     private Moment tieEndsAt = Moment.FOREVER;
 
     /** Place of this server in the cluster. */
@@ -61,33 +59,30 @@ final class LocalFitness {
         failbackAt = Moment.FOREVER;
     }
 
-    /** Returns the entries that this server wants in the view. */
-    List<Exclusion> update(Moment now, Plan plan, Standing standing) {
+    /** Returns the condition that this server wants in the view. */
+    HealthCondition update(Moment now, Plan plan, Standing standing) {
         SystemSpec spec = plan.systems().get(system);
         Moment tieEndedAt = tieEndsAt;
         tieEndsAt = Moment.FOREVER;
         if (spec == null || !spec.servers().contains(self)) {
             failback();
-            return List.of();
+            return HealthCondition.FIT;
         }
         updateWaiting(now, plan, spec.supervision().failback(), standing);
         Fitness fitness = checked == Fitness.FIT && waiting ? Fitness.WAITING : checked;
         if (fitness == Fitness.FIT) {
-            excluded = false;
-            return List.of();
+            standby = false;
+            return HealthCondition.FIT;
         }
         if (standing != Standing.UP) {
-            excluded = waiting || fitness != Fitness.FALLING;
+            standby = waiting || fitness != Fitness.FALLING;
         } else if (fitness.isDecided()) {
             decide(now, plan, spec, fitness, tieEndedAt);
         } else {
-            excluded |= !plan.owners(system).contains(self);
+            standby |= !plan.owners(system).contains(self);
         }
         String why = fitness == Fitness.WAITING ? failbackWords(spec) : reason;
-        Exclusion serverCondition = new ServerCondition(self, system, fitness.word(), why).entry();
-        return excluded
-                ? List.of(new Exclusion(self, system, Exclusion.ALL), serverCondition)
-                : List.of(serverCondition);
+        return new HealthCondition(fitness, why, standby);
     }
 
     private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing) {
@@ -112,15 +107,15 @@ final class LocalFitness {
         Set<ServerId> owners = plan.owners(system);
         boolean owner = owners.contains(self);
         if (spec.servers().stream().anyMatch(other -> isSuccessor(other, view, spec, fitness))) {
-            excluded = true;
+            standby = true;
         } else if ((owner ? spec.servers() : owners)
                 .stream()
                         .filter(it -> !it.equals(self) && view.isAvailable(it))
                         .allMatch(it -> fitness.isBetterThan(view.fitness(it, system)))) {
-            excluded = false;
+            standby = false;
         } else if (!tieEndedAt.isAfter(now)) {
-            excluded = !owner;
-        } else if (excluded == owner) {
+            standby = !owner;
+        } else if (standby == owner) {
             // Not at once: the answer to the last request may be on its way, and undo this one.
             tieEndsAt = Moment.earlier(tieEndedAt, now.plus(plan.timing().pingTimeout()));
         }

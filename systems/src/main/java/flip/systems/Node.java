@@ -6,6 +6,7 @@ import flip.membership.Membership;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -288,7 +289,9 @@ public final class Node {
             } else if (action instanceof Action.ReportReleased && nodeExit.isEmpty()) {
                 effects.addAll(membership.released(now));
             } else if (action instanceof Action.Exclude exclude) {
-                effects.addAll(membership.requestExclusions(now, exclude.exclusions()));
+                effects.addAll(
+                        membership.requestExclusions(
+                                now, exclude.exclusions(), exclude.conditions()));
             } else if (action instanceof Action.Await await) {
                 effects.addAll(membership.awaits(now, await.servers()));
             } else if (action instanceof Action.Defend defend) {

@@ -57,6 +57,7 @@ final class PendingGroups {
                         .filter(
                                 server ->
                                         view.fitness(server, placed.spec().name()) != Fitness.UNFIT)
+                        .filter(server -> !view.isStandby(server, placed.spec().name()))
                         .anyMatch(
                                 server ->
                                         !view.isExcluded(

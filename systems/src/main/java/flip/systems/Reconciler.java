@@ -252,12 +252,13 @@ final class Reconciler {
                     .ifPresent(actions::add);
             boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
             Moment wakeAt = leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up);
-            if (wantedExclusions.update(now, swept, fences.serverConditions())) {
+            if (wantedExclusions.update(now, swept, fences.reported())) {
                 // Before the next incarnation begins, which must know its exclusions.
                 int released = actions.indexOf(new Action.ReportReleased());
                 actions.add(
                         released < 0 ? actions.size() : released,
-                        new Action.Exclude(wantedExclusions.latest()));
+                        new Action.Exclude(
+                                wantedExclusions.latest(), wantedExclusions.conditions()));
             }
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));

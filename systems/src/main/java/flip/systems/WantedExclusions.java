@@ -3,19 +3,21 @@ package flip.systems;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Streams;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
-import flip.membership.protocol.ServerCondition;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.View;
 import flip.systems.LocalFitness.Standing;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +36,8 @@ final class WantedExclusions {
     private final Holdings holdings;
     private final PendingGroups pendingGroups;
     private final Map<String, LocalFitness> fitness = new TreeMap<>();
-    private final List<Exclusion> ofFitness = new ArrayList<>();
+    private final Map<String, HealthCondition> health = new TreeMap<>();
+    private ServerConditions conditions = ServerConditions.NONE;
     private ImmutableList<Exclusion> latest = ImmutableList.of();
 
     WantedExclusions(DesiredState desiredState, Holdings holdings, PendingGroups pendingGroups) {
@@ -56,11 +59,15 @@ final class WantedExclusions {
         boolean isNew = holdings.isForeignPossible() && desiredState.view().generation() <= 1;
         Standing absent = isNew ? Standing.NEW : Standing.RETURNING;
         desiredState.plan().systemNames().forEach(this::fitness);
-        ofFitness.clear();
+        health.clear();
         Moment wake = Moment.FOREVER;
-        for (LocalFitness each : fitness.values()) {
-            ofFitness.addAll(each.update(now, desiredState.plan(), up ? Standing.UP : absent));
-            wake = Moment.earlier(wake, each.wakeAt());
+        for (Map.Entry<String, LocalFitness> each : fitness.entrySet()) {
+            HealthCondition condition =
+                    each.getValue().update(now, desiredState.plan(), up ? Standing.UP : absent);
+            if (condition.fitness() != Fitness.FIT) {
+                health.put(each.getKey(), condition);
+            }
+            wake = Moment.earlier(wake, each.getValue().wakeAt());
         }
         return wake;
     }
@@ -69,51 +76,66 @@ final class WantedExclusions {
         return latest;
     }
 
+    ServerConditions conditions() {
+        return conditions;
+    }
+
     /**
-     * Computes the exclusions anew. Returns whether they have changed.
+     * Computes the exclusions and conditions anew. Returns whether they have changed.
      *
      * @param swept false during the start sweep, when a {@code down} may just need another try
      */
-    boolean update(Moment now, boolean swept, List<Exclusion> fenced) {
+    boolean update(Moment now, boolean swept, List<Fence> fenced) {
         Stream<Exclusion> stuck = swept ? ofStuckData() : Stream.of();
         ImmutableSet<Exclusion> groups =
                 Stream.concat(pendingGroups.exclusions(now).stream(), stuck)
                         .collect(ImmutableSet.toImmutableSet());
-        ImmutableMultiset<String> systems =
-                groups.stream()
-                        .map(Exclusion::system)
-                        .collect(ImmutableMultiset.toImmutableMultiset());
-        NavigableSet<String> whole = new TreeSet<>();
-        systems.elementSet().stream()
-                .filter(system -> systems.count(system) > MAX_PER_SYSTEM)
-                .forEach(whole::add);
+        ImmutableSortedSet<String> failed = failedSystems(groups);
         ImmutableList<Exclusion> wanted =
-                Streams.concat(
-                                ofFitness.stream()
-                                        .filter(it -> !whole.contains(it.system()) || isUnfit(it)),
-                                fenced.stream(),
-                                whole.stream().map(this::ofSystem),
-                                groups.stream().filter(each -> !whole.contains(each.system())))
-                        .distinct()
-                        .limit(View.MAX_EXCLUSIONS)
+                groups.stream()
+                        .filter(it -> !failed.contains(it.system()))
                         .collect(ImmutableList.toImmutableList());
-        boolean changed = !wanted.equals(latest);
+        int reasonBytes =
+                share(ServerConditions.MAX_TOTAL_REASON_BYTES) / Math.max(1, health.size());
+        ServerConditions next =
+                new ServerConditions(
+                        ImmutableSortedMap.copyOf(
+                                Maps.transformValues(health, it -> it.truncated(reasonBytes))),
+                        failed,
+                        ImmutableSortedSet.copyOf(fenced));
+        boolean changed = !wanted.equals(latest) || !next.equals(conditions);
         latest = wanted;
+        conditions = next;
         return changed;
     }
 
-    private Exclusion ofSystem(String system) {
-        return new Exclusion(desiredState.self(), system, Exclusion.ALL);
+    /** Systems that fail as a whole, so that the other groups fit into the view. */
+    private ImmutableSortedSet<String> failedSystems(Set<Exclusion> groups) {
+        ImmutableMultiset<String> systems =
+                groups.stream()
+                        .map(Exclusion::system)
+                        .sorted()
+                        .collect(ImmutableMultiset.toImmutableMultiset());
+        ImmutableSortedSet.Builder<String> failed = ImmutableSortedSet.naturalOrder();
+        int room = share(View.MAX_EXCLUSIONS);
+        for (String system : systems.elementSet()) {
+            if (systems.count(system) > Math.min(room, MAX_PER_SYSTEM)) {
+                failed.add(system);
+            } else {
+                room -= systems.count(system);
+            }
+        }
+        return failed.build();
+    }
+
+    /** This server's part of a limit of the view. So no server can use up the room of another. */
+    private int share(int limit) {
+        return limit / desiredState.plan().serverCount();
     }
 
     private Stream<Exclusion> ofStuckData() {
         return holdings.stuck()
                 .flatMap(holding -> desiredState.plan().find(holding.name()).stream())
                 .map(pendingGroups::exclusion);
-    }
-
-    /** Any other condition would hide that the whole system has failed here. */
-    private static boolean isUnfit(Exclusion entry) {
-        return ServerCondition.in(entry).filter(it -> it.fitness() == Fitness.UNFIT).isPresent();
     }
 }

@@ -9,11 +9,14 @@ import static flip.systems.Given.spec;
 import static flip.systems.Given.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -50,8 +53,10 @@ class WantedExclusionsTest {
         plan().ours().forEach(this::fail);
         wanted.update(at(1), true, List.of());
 
-        assertThat(wanted.latest()).containsExactly(new Exclusion(id("a"), "ip", Exclusion.ALL));
-        assertThat(plan(wanted.latest().get(0)).ours()).isEmpty();
+        assertThat(wanted.latest()).isEmpty();
+        View next =
+                plan().view().with(ImmutableSortedSet.of(), Map.of(id("a"), wanted.conditions()));
+        assertThat(new Plan(clusterSpec, next, id("a")).ours()).isEmpty();
     }
 
     @Test

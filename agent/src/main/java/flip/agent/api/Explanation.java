@@ -3,7 +3,6 @@ package flip.agent.api;
 import com.google.common.collect.Lists;
 import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Fitness;
-import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
@@ -131,17 +130,8 @@ public record Explanation(
                 return ConfigReport.sentence(group.blockingConstraint(server).get())
                         .substring((server + " is ").length());
             }
-            String detail =
-                    view.serverConditions().stream()
-                            .filter(
-                                    it ->
-                                            it.server().equals(server)
-                                                    && it.system().equals(spec.name()))
-                            .filter(it -> it.fitness() != Fitness.FIT)
-                            .map(ServerCondition::reason)
-                            .findFirst()
-                            .map(it -> ": " + it)
-                            .orElse("");
+            String reason = view.conditionsOf(server).healthOf(spec.name()).reasonOf(server);
+            String detail = reason.isEmpty() ? "" : ": " + reason;
             return Placement.obstacle(spec, view, server, group)
                     .or(() -> Optional.of("perhaps becoming unfit").filter(it -> !detail.isEmpty()))
                     .map(it -> it + detail)

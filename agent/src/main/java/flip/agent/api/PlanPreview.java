@@ -9,6 +9,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
@@ -95,8 +96,10 @@ public final class PlanPreview {
                         view.configVersion(),
                         view.longestBinding(),
                         view.quorum(),
-                        ImmutableSortedMap.copyOf(serverStates),
-                        view.exclusions());
+                        new ServerStates(serverStates),
+                        view.exclusions(),
+                        view.conditions(),
+                        view.recoveryHistory());
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
             Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, changed);

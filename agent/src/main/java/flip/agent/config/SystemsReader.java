@@ -11,10 +11,13 @@ import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.wire.ConditionCodec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.stream.Stream;
 
 /** Reads {@code cluster.system}, as it is for one server. */
@@ -76,7 +79,29 @@ final class SystemsReader {
                         .ifPresent(system -> systems.put(system.name(), system));
             }
         }
-        return systems.buildOrThrow();
+        ImmutableSortedMap<String, SystemSpec> all = systems.buildOrThrow();
+        checkRoomForConditions(named, all.values());
+        return all;
+    }
+
+    /** A view must have room for the case that all systems fail on all servers. */
+    private void checkRoomForConditions(Json.ObjectNode named, Collection<SystemSpec> systems) {
+        int room = ServerConditions.MAX_TOTAL_BYTES - ServerConditions.MAX_TOTAL_REASON_BYTES;
+        long needed = 0;
+        for (SystemSpec spec : systems) {
+            for (ServerId server : spec.servers()) {
+                needed +=
+                        ConditionCodec.maxBytes(
+                                server, spec.name(), spec.supervision().fence().isPresent());
+            }
+        }
+        if (needed > room) {
+            problems.error(
+                    named.position(),
+                    "the health of all systems on all their servers may take %d bytes, but the limit is %d"
+                            .formatted(needed, room),
+                    "Use fewer systems, fewer servers for each, or shorter names.");
+        }
     }
 
     private boolean isName(Json.Member member) {

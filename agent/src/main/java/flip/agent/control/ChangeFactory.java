@@ -253,6 +253,7 @@ final class ChangeFactory {
         if (home.filter(
                         it ->
                                 agreed.view().fitness(it, system) == Fitness.WAITING
+                                        || agreed.view().isStandby(it, system)
                                         || agreed.view().isExcluded(it, system, group))
                 .isPresent()) {
             throw new IllegalArgumentException(

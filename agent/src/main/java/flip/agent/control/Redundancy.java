@@ -3,7 +3,6 @@ package flip.agent.control;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.ServerId;
-import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
@@ -39,21 +38,12 @@ final class Redundancy {
             for (DataGroup group : spec.groups()) {
                 long able =
                         working.stream()
-                                .filter(id -> canTake(id, spec, group, status.view()))
+                                .filter(id -> Placement.isAble(spec, status.view(), id, group))
                                 .count();
                 spare = Math.min(spare, able - 1);
             }
         }
         return (int) Math.max(0, spare);
-    }
-
-    /**
-     * A server that is avoided, or waits for a failback, is excluded only while it is not needed.
-     */
-    private static boolean canTake(ServerId id, SystemSpec spec, DataGroup group, View view) {
-        return view.fitness(id, spec.name()) == Fitness.FIT
-                ? Placement.isAble(spec, view, id, group)
-                : group.blockingConstraint(id).isEmpty();
     }
 
     private static boolean canVote(NodeStatus.ServerStatus server) {

@@ -18,7 +18,8 @@ import flip.membership.MemberStatus;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
-import flip.membership.protocol.ServerCondition;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.Outage;
@@ -88,31 +89,26 @@ public final class StatusReportBuilder {
                                                 (id, it) ->
                                                         addGroup(status, name, id, it, problems)));
         List<String> troubles = new ArrayList<>(agentPart.troubles());
-        for (ServerCondition serverCondition : status.view().serverConditions()) {
-            if (serverCondition.fitness() != Fitness.FIT) {
-                (serverCondition.fitness() == Fitness.WAITING ? warnings : problems)
-                        .add(serverCondition.sentence());
+        for (ServerId server : status.view().conditions().keySet()) {
+            ServerConditions conditions = status.view().conditionsOf(server);
+            for (String system : conditions.health().keySet()) {
+                HealthCondition health = conditions.healthOf(system);
+                (health.fitness() == Fitness.WAITING ? warnings : problems)
+                        .add(health.sentence(server, system));
+                if (server.equals(status.self())) {
+                    troubles.remove(health.reason());
+                }
             }
-            if (serverCondition.server().equals(status.self())) {
-                troubles.remove(serverCondition.text());
+            for (String system : conditions.failed()) {
+                problems.add(
+                        "%s is not given to %s, which cannot hold it now"
+                                .formatted(system, server));
             }
         }
         for (Exclusion exclusion : status.view().exclusions()) {
-            boolean all = exclusion.group().equals(Exclusion.ALL);
-            if (ServerCondition.in(exclusion).isPresent()
-                    || (all
-                            && status.view().fitness(exclusion.server(), exclusion.system())
-                                    != Fitness.FIT)) {
-                continue;
-            }
             problems.add(
-                    "%s is not given to %s%s"
-                            .formatted(
-                                    exclusion.system() + (all ? "" : " " + exclusion.group()),
-                                    exclusion.server(),
-                                    all
-                                            ? ", which cannot hold it now"
-                                            : ", because it failed there"));
+                    "%s %s is not given to %s, because it failed there"
+                            .formatted(exclusion.system(), exclusion.group(), exclusion.server()));
         }
         status.rivals()
                 .forEach(

@@ -2,9 +2,9 @@ package flip.agent.hooks;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
-import flip.systems.Fence;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ConfiguredDatum;

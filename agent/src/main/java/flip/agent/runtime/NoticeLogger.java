@@ -3,6 +3,7 @@ package flip.agent.runtime;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import flip.agent.config.ConfigDifferences;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;
@@ -10,10 +11,10 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Round;
-import flip.membership.protocol.ServerCondition;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -131,13 +132,8 @@ final class NoticeLogger {
         if (change instanceof Change.Form) {
             return "the cluster is formed";
         }
-        Optional<ServerCondition> serverCondition = serverCondition(change);
-        if (serverCondition.isPresent()) {
-            return serverCondition.get().server()
-                    + (change instanceof Change.Include ? " is no longer " : " is ")
-                    + serverCondition.get().word()
-                    + " for "
-                    + serverCondition.get().system();
+        if (change instanceof Change.SetConditions set) {
+            return words(set);
         }
         if (change instanceof Change.Exclude exclude) {
             return group(exclude.exclusion()) + " is not given to " + exclude.exclusion().server();
@@ -151,17 +147,22 @@ final class NoticeLogger {
         return change.toString();
     }
 
-    private static String group(Exclusion exclusion) {
-        return exclusion.system() + (exclusion.group().isEmpty() ? "" : "/" + exclusion.group());
+    private static String words(Change.SetConditions set) {
+        List<String> unfit = unfitSystems(set);
+        return set.server()
+                + (unfit.isEmpty()
+                        ? " reports other conditions"
+                        : " is unfit for " + ConfigDifferences.sentence(unfit));
     }
 
-    private static Optional<ServerCondition> serverCondition(Change change) {
-        if (change instanceof Change.Exclude exclude) {
-            return ServerCondition.in(exclude.exclusion());
-        }
-        return change instanceof Change.Include include
-                ? ServerCondition.in(include.exclusion())
-                : Optional.empty();
+    private static String group(Exclusion exclusion) {
+        return exclusion.system() + "/" + exclusion.group();
+    }
+
+    private static List<String> unfitSystems(Change.SetConditions set) {
+        return List.copyOf(
+                Maps.filterValues(set.conditions().health(), it -> it.fitness() == Fitness.UNFIT)
+                        .keySet());
     }
 
     /** Tells whether a notice is only a step towards a more important line, or repeats a vote. */
@@ -175,31 +176,25 @@ final class NoticeLogger {
         if (notice instanceof Notice.Installed installed) {
             boolean again =
                     installed.view().serverStates().equals(lastView.serverStates())
-                            && !installed.view().exclusions().equals(lastView.exclusions());
+                            && (!installed.view().exclusions().equals(lastView.exclusions())
+                                    || !installed
+                                            .view()
+                                            .conditions()
+                                            .equals(lastView.conditions()));
             lastView = installed.view();
             return again;
         }
         if (notice instanceof Notice.Chosen chosen) {
             return !chosen.changes().isEmpty()
-                    && chosen.changes().stream()
-                            .allMatch(it -> isBookkeeping(it) || serverCondition(it).isPresent());
+                    && chosen.changes().stream().allMatch(it -> it instanceof Change.SetConditions);
         }
         return notice instanceof Notice.Accepted;
     }
 
-    /**
-     * Of all changes that go with a fitness, only "unfit" is worth a line. The others read like
-     * moves.
-     */
-    private static boolean isBookkeeping(Change change) {
-        if (change instanceof Change.Exclude exclude) {
-            return exclude.exclusion().group().equals(Exclusion.ALL)
-                    || serverCondition(change)
-                            .filter(it -> it.fitness() != Fitness.UNFIT)
-                            .isPresent();
-        }
-        return change instanceof Change.Include include
-                && (include.exclusion().group().equals(Exclusion.ALL)
-                        || serverCondition(change).isPresent());
+    /** Of all votes on conditions, only one on a new "unfit" is worth a line. */
+    private boolean isBookkeeping(Change change) {
+        return change instanceof Change.SetConditions set
+                && unfitSystems(set).stream()
+                        .allMatch(it -> lastView.fitness(set.server(), it) == Fitness.UNFIT);
     }
 }

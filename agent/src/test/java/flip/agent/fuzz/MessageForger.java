@@ -8,7 +8,10 @@ import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fence;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
@@ -17,6 +20,7 @@ import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
@@ -123,7 +127,9 @@ final class MessageForger {
             }
             case 12 ->
                     new Message.ExclusionRequest(
-                            choices.near(header.incarnation()), list(4, this::exclusion));
+                            choices.near(header.incarnation()),
+                            list(4, this::exclusion),
+                            conditions());
             case 13 ->
                     new Message.RecoveryAsked(
                             recovery(known), near(known.configVersion()), choices.once(2));
@@ -215,7 +221,10 @@ final class MessageForger {
             case 3 -> new Change.Admit(server, incarnation.identity(), choices.any());
             case 4 -> new Change.Configure(configVersion);
             case 5 -> new Change.Exclude(exclusion());
-            case 6 -> new Change.Include(exclusion());
+            case 6 ->
+                    choices.once(2)
+                            ? new Change.Include(exclusion())
+                            : new Change.SetConditions(choices.of(NAMES), conditions());
             default -> new Change.Form(configVersion);
         };
     }
@@ -263,6 +272,7 @@ final class MessageForger {
                 choices.once(3) ? choices.below(9) : known.quorum(),
                 new ServerStates(ImmutableSortedMap.copyOf(serverStates)),
                 ImmutableSortedSet.copyOf(new TreeSet<>(list(4, this::exclusion))),
+                ImmutableSortedMap.of(choices.of(NAMES), conditions()),
                 choices.once(4)
                         ? new RecoveryHistory(
                                 formers(known),
@@ -276,5 +286,24 @@ final class MessageForger {
             all.add(each.get());
         }
         return all.build();
+    }
+
+    private ServerConditions conditions() {
+        String system = exclusion().system();
+        return new ServerConditions(
+                ImmutableSortedMap.of(
+                        system,
+                        new HealthCondition(
+                                choices.of(List.of(Fitness.values())), "no", choices.once(2))),
+                ImmutableSortedSet.copyOf(list(2, () -> system)),
+                ImmutableSortedSet.copyOf(
+                        list(
+                                2,
+                                () ->
+                                        new Fence(
+                                                system,
+                                                choices.of(NAMES),
+                                                new Incarnation(
+                                                        choices.any(), choices.below(9))))));
     }
 }

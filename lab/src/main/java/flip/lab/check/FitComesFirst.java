@@ -1,6 +1,5 @@
 package flip.lab.check;
 
-import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -32,7 +31,7 @@ final class FitComesFirst implements Invariant {
             return;
         }
         for (SystemSpec spec : truth.document(status.view().configVersion()).systems().values()) {
-            if (spec.name().equals(run.system()) && spec.supervision().isPlacedByFitness()) {
+            if (spec.name().equals(run.system())) {
                 spec.groups().stream()
                         .filter(group -> group.find(run.datum()).isPresent())
                         .forEach(
@@ -56,10 +55,7 @@ final class FitComesFirst implements Invariant {
                         .toList();
         List<ServerId> able =
                 up.stream()
-                        .filter(
-                                it ->
-                                        !view.exclusions()
-                                                .contains(new Exclusion(it, spec.name(), group)))
+                        .filter(it -> !view.isExcluded(it, spec.name(), group))
                         .filter(it -> view.fitness(it, spec.name()) != Fitness.UNFIT)
                         .toList();
         boolean anyFit =
@@ -67,9 +63,7 @@ final class FitComesFirst implements Invariant {
                         .anyMatch(
                                 it ->
                                         view.fitness(it, spec.name()) == Fitness.WAITING
-                                                || (view.fitness(it, spec.name()) == Fitness.FIT
-                                                        && !view.isExcluded(
-                                                                it, spec.name(), group)));
+                                                || view.fitness(it, spec.name()) == Fitness.FIT);
         boolean kept = !up.isEmpty() && !spec.supervision().releasesWhenAllFail();
         if (owners.isEmpty() ? anyFit || kept : anyFit && !able.containsAll(owners)) {
             throw new Violation(

@@ -1,19 +1,22 @@
 package flip.lab.check;
 
 import com.google.common.collect.ImmutableSet;
-import flip.membership.protocol.Exclusion;
-import flip.membership.protocol.ServerCondition;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * I6: within a bound after the last fault, everything is as it should be.
@@ -65,13 +68,8 @@ public final class NoLoss {
                 .findFirst()
                 .flatMap(
                         status ->
-                                view.exclusions().stream()
-                                        .filter(
-                                                exclusion ->
-                                                        !isServedElsewhere(exclusion, view, status))
-                                        .filter(exclusion -> !waitsForOperator(exclusion))
-                                        .map(exclusion -> "still excluded: " + exclusion)
-                                        .findFirst()
+                                needlessExclusion(view, status)
+                                        .or(() -> needlessCondition(view, status))
                                         .or(() -> misplaced(status, connected)));
     }
 
@@ -88,35 +86,44 @@ public final class NoLoss {
      * Whether another server has the group. Nobody would ever end the exclusion of a server that is
      * out. A replicated group is on all servers, so another try takes it from nobody.
      */
-    private static boolean isServedElsewhere(Exclusion exclusion, View view, NodeStatus status) {
-        return view.isUp(exclusion.server())
-                && Optional.ofNullable(status.systems().get(exclusion.system()))
-                        .filter(system -> system.kind() != SystemSpec.Kind.REPLICATE)
-                        .filter(
-                                system ->
-                                        system.groups().entrySet().stream()
-                                                .filter(
-                                                        group ->
-                                                                exclusion.group().isEmpty()
-                                                                        || exclusion
-                                                                                .group()
-                                                                                .equals(
-                                                                                        group
-                                                                                                .getKey()))
-                                                .map(group -> group.getValue().owners())
-                                                .anyMatch(
-                                                        owners ->
-                                                                !owners.isEmpty()
-                                                                        && !owners.contains(
-                                                                                exclusion
-                                                                                        .server())))
-                        .isPresent();
+    private static boolean isServedElsewhere(
+            ServerId server, String name, Predicate<String> groups, NodeStatus status) {
+        NodeStatus.SystemStatus system = status.systems().get(name);
+        return status.view().isUp(server)
+                && system != null
+                && system.kind() != SystemSpec.Kind.REPLICATE
+                && Maps.filterKeys(system.groups(), groups::test).values().stream()
+                        .anyMatch(it -> !it.owners().isEmpty() && !it.owners().contains(server));
     }
 
-    private static boolean waitsForOperator(Exclusion entry) {
-        return ServerCondition.in(entry)
-                .filter(it -> it.text().contains("flip failback"))
-                .isPresent();
+    private static Optional<String> needlessExclusion(View view, NodeStatus status) {
+        return view.exclusions().stream()
+                .filter(
+                        it ->
+                                !isServedElsewhere(
+                                        it.server(), it.system(), it.group()::equals, status))
+                .map(it -> "still excluded: " + it)
+                .findFirst();
+    }
+
+    private Optional<String> needlessCondition(View view, NodeStatus status) {
+        for (ServerId server : view.conditions().keySet()) {
+            ServerConditions conditions = view.conditionsOf(server);
+            if (!conditions.failed().stream()
+                            .allMatch(it -> isServedElsewhere(server, it, group -> true, status))
+                    || !conditions.health().keySet().stream()
+                            .allMatch(it -> waitsForOperator(view, server, it))) {
+                return Optional.of(server + " still reports " + conditions);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean waitsForOperator(View view, ServerId server, String system) {
+        SystemSpec spec = truth.document(view.configVersion()).systems().get(system);
+        return view.fitness(server, system) == Fitness.WAITING
+                && spec != null
+                && spec.supervision().failback().equals(Supervision.MANUAL);
     }
 
     /** Throws if anything is wrong now. */

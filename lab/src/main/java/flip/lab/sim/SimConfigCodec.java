@@ -80,7 +80,7 @@ final class SimConfigCodec implements ClusterSpecReader {
                     it.resourceAgent() instanceof ResourceAgent.Driver driver
                             ? driver.named()
                             : SCRIPTED);
-            if (it.supervision().isPlacedByFitness()) {
+            if (!it.supervision().health().isEmpty()) {
                 line(
                         text,
                         "health",

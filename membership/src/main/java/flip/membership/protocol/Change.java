@@ -32,6 +32,9 @@ public sealed interface Change {
     /** The server may be given the group again. */
     record Include(Exclusion exclusion) implements Change {}
 
+    /** These conditions replace those that the server reported before. */
+    record SetConditions(ServerId server, ServerConditions conditions) implements Change {}
+
     /** The cluster is formed. All voters of this configuration must agree. */
     record Form(ConfigVersion configVersion) implements Change {}
 }

@@ -9,12 +9,10 @@ import java.util.Comparator;
  *
  * @param server server that asked for the exclusion
  * @param system name of the system
- * @param group name of the group within that system, or {@link #ALL}
+ * @param group name of the group within that system
  */
 public record Exclusion(ServerId server, String system, String group)
         implements Comparable<Exclusion> {
-    /** Stands for all groups of a system. */
-    public static final String ALL = "";
 
     private static final Comparator<Exclusion> ORDER =
             comparing(Exclusion::server)

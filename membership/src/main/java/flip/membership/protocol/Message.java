@@ -111,13 +111,14 @@ public record Message(Header header, Body body) {
     public record ConfigurationOffered(ConfigVersion configVersion, String text) implements Body {}
 
     /**
-     * Asks not to be given these groups for now. The request replaces every earlier one of the
-     * sender.
+     * Asks not to be given these groups for now, and reports the conditions of the sender. The
+     * request replaces every earlier one of the sender.
      *
      * @param incarnation incarnation of the sender; a request ends with its incarnation
      * @param exclusions all exclusions that the sender wants, each with the sender as its server
      */
-    public record ExclusionRequest(long incarnation, ImmutableList<Exclusion> exclusions)
+    public record ExclusionRequest(
+            long incarnation, ImmutableList<Exclusion> exclusions, ServerConditions conditions)
             implements Body {}
 
     /**

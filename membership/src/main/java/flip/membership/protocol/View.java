@@ -1,12 +1,10 @@
 package flip.membership.protocol;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -23,7 +21,8 @@ import java.util.function.BiPredicate;
  * @param longestBinding longest L + g ({@link Timing#longestBinding}) that was ever in force
  * @param quorum Q: number of voters that must agree in this generation
  * @param serverStates state of every server that was ever configured
- * @param exclusions groups that a server is not given for now, and each {@link ServerCondition}
+ * @param exclusions groups that a server is not given for now
+ * @param conditions conditions of each server that is up and reports any
  * @param recoveryHistory former cluster ids, and vacant seats
  */
 public record View(
@@ -35,6 +34,7 @@ public record View(
         int quorum,
         ServerStates serverStates,
         ImmutableSortedSet<Exclusion> exclusions,
+        ImmutableSortedMap<ServerId, ServerConditions> conditions,
         RecoveryHistory recoveryHistory) {
     /**
      * Most servers that a view can remember: more than a roster has, because a view keeps servers
@@ -42,7 +42,7 @@ public record View(
      */
     public static final int MAX_SERVERS = 4 * Roster.MAX_SERVERS;
 
-    /** Most exclusions in a view, so that it stays small. */
+    /** Most exclusions in a view, so that it stays small. Each server has an equal share. */
     public static final int MAX_EXCLUSIONS = 256;
 
     /** View of a server that knows no cluster yet. */
@@ -57,7 +57,7 @@ public record View(
                     ImmutableSortedMap.of(),
                     ImmutableSortedSet.of());
 
-    /** Makes a view of a cluster that was never recovered. */
+    /** Makes a view of a cluster that was never recovered, without conditions. */
     public View(
             long clusterId,
             long generation,
@@ -76,11 +76,14 @@ public record View(
                 quorum,
                 new ServerStates(serverStates),
                 exclusions,
+                ImmutableSortedMap.of(),
                 RecoveryHistory.NONE);
     }
 
-    /** The same view with other exclusions, to tell what would happen. */
-    public View with(ImmutableSortedSet<Exclusion> others) {
+    /** The same view with other exclusions and conditions, to tell what would happen. */
+    public View with(
+            ImmutableSortedSet<Exclusion> otherExclusions,
+            Map<ServerId, ServerConditions> otherConditions) {
         return new View(
                 clusterId,
                 generation,
@@ -89,7 +92,8 @@ public record View(
                 longestBinding,
                 quorum,
                 serverStates,
-                others,
+                otherExclusions,
+                ImmutableSortedMap.copyOf(otherConditions),
                 recoveryHistory);
     }
 
@@ -124,24 +128,24 @@ public record View(
         return serverState != null && serverState.state() == ServerState.State.UP;
     }
 
-    /** Returns whether the server is not given the group, or nothing of its system. */
+    /** Returns whether the group has failed on the server, or its whole system has. */
     public boolean isExcluded(ServerId server, String system, String group) {
         return exclusions.contains(new Exclusion(server, system, group))
-                || exclusions.contains(new Exclusion(server, system, Exclusion.ALL));
+                || conditionsOf(server).failed().contains(system);
     }
 
-    /** All conditions, by server and system. */
-    public List<ServerCondition> serverConditions() {
-        return exclusions.stream().flatMap(entry -> ServerCondition.in(entry).stream()).toList();
+    public ServerConditions conditionsOf(ServerId server) {
+        return conditions.getOrDefault(server, ServerConditions.NONE);
+    }
+
+    /** Returns whether the server leaves the data of a system to others that are as fit. */
+    public boolean isStandby(ServerId server, String system) {
+        return conditionsOf(server).healthOf(system).standby();
     }
 
     /** Agreed fitness of a server for a system. */
     public Fitness fitness(ServerId server, String system) {
-        return exclusions.stream()
-                .filter(entry -> entry.server().equals(server) && entry.system().equals(system))
-                .flatMap(entry -> ServerCondition.in(entry).stream())
-                .map(ServerCondition::fitness)
-                .reduce(Fitness.FIT, Comparators::max);
+        return conditionsOf(server).healthOf(system).fitness();
     }
 
     /** Returns whether the server may be given data: it is up, and not leaving. */

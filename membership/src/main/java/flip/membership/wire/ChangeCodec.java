@@ -18,6 +18,7 @@ final class ChangeCodec {
     private static final int INCLUDE = 6;
     private static final int FORM = 7;
     private static final int LEAVING = 8;
+    private static final int SET_CONDITIONS = 9;
 
     private static final int AGREED = 0;
     private static final int NOT_YET = 1;
@@ -67,6 +68,10 @@ final class ChangeCodec {
         } else if (change instanceof Change.Include include) {
             out.octet(INCLUDE);
             ViewCodec.writeExclusion(out, include.exclusion());
+        } else if (change instanceof Change.SetConditions set) {
+            out.octet(SET_CONDITIONS);
+            out.id(set.server());
+            ConditionCodec.write(out, set.conditions());
         } else if (change instanceof Change.Form form) {
             out.octet(FORM);
             ViewCodec.writeConfigVersion(out, form.configVersion());
@@ -76,12 +81,13 @@ final class ChangeCodec {
     }
 
     private static Change read(WireReader in) throws WireException {
-        int kind = in.choice(LEAVING, "a change's kind");
+        int kind = in.choice(SET_CONDITIONS, "a change's kind");
         return switch (kind) {
             case CONFIGURE -> new Change.Configure(ViewCodec.readConfigVersion(in));
             case FORM -> new Change.Form(ViewCodec.readConfigVersion(in));
             case EXCLUDE -> new Change.Exclude(ViewCodec.readExclusion(in));
             case INCLUDE -> new Change.Include(ViewCodec.readExclusion(in));
+            case SET_CONDITIONS -> new Change.SetConditions(server(in), ConditionCodec.read(in));
             case ADMIT ->
                     new Change.Admit(
                             server(in),

@@ -157,6 +157,7 @@ final class MessageCodec {
         } else if (body instanceof Message.ExclusionRequest request) {
             out.number(request.incarnation());
             ViewCodec.EXCLUSIONS.write(out, request.exclusions());
+            ConditionCodec.write(out, request.conditions());
         } else if (body instanceof Message.Contacts contacts) {
             out.text(contacts.text(), Message.Contacts.MAX_BYTES);
         } else if (body instanceof Message.KeysWanted wanted) {
@@ -210,7 +211,9 @@ final class MessageCodec {
                             ViewCodec.readConfigVersion(in), readConfigurationText(in));
             case EXCLUSION_REQUEST ->
                     new Message.ExclusionRequest(
-                            in.number("the incarnation that asks"), ViewCodec.EXCLUSIONS.read(in));
+                            in.number("the incarnation that asks"),
+                            ViewCodec.EXCLUSIONS.read(in),
+                            ConditionCodec.read(in));
             case RECOVERY_ASKED ->
                     new Message.RecoveryAsked(
                             RecoveryCodec.read(in),

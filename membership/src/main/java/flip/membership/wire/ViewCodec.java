@@ -59,6 +59,7 @@ public final class ViewCodec {
         }
         SERVER_STATES.write(out, view.serverStates().entrySet());
         EXCLUSIONS.write(out, view.exclusions());
+        ConditionCodec.BY_SERVER.write(out, view.conditions().entrySet());
     }
 
     static View read(WireReader in) throws WireException {
@@ -115,6 +116,8 @@ public final class ViewCodec {
                 quorum,
                 new ServerStates(recovered ? readServerStates(in) : serverStates),
                 ImmutableSortedSet.copyOf(EXCLUSIONS.readSorted(in, Function.identity())),
+                ImmutableSortedMap.copyOf(
+                        ConditionCodec.BY_SERVER.readSorted(in, Map.Entry::getKey)),
                 recoveryHistory);
     }
 

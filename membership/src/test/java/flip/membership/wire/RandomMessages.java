@@ -8,7 +8,10 @@ import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fence;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
@@ -19,6 +22,7 @@ import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
@@ -58,7 +62,9 @@ final class RandomMessages {
                     () ->
                             new Message.ConfigurationOffered(
                                     new ConfigVersion(number(), number()), text(40)),
-                    () -> new Message.ExclusionRequest(number(), list(5, this::exclusion)),
+                    () ->
+                            new Message.ExclusionRequest(
+                                    number(), list(5, this::exclusion), conditions()),
                     () ->
                             new Message.RecoveryAsked(
                                     recovery(),
@@ -172,6 +178,7 @@ final class RandomMessages {
                 random.nextInt(voters / 2 + 1, voters + 1),
                 new ServerStates(serverStates.buildOrThrow()),
                 ImmutableSortedSet.copyOf(list(4, this::exclusion)),
+                ImmutableSortedMap.of(id(), conditions()),
                 recoveryHistory());
     }
 
@@ -241,7 +248,10 @@ final class RandomMessages {
             case 3 -> new Change.Admit(id(), random.nextLong(), random.nextLong());
             case 4 -> new Change.Configure(new ConfigVersion(number(), random.nextLong()));
             case 5 -> new Change.Exclude(exclusion());
-            case 6 -> new Change.Include(exclusion());
+            case 6 ->
+                    random.nextBoolean()
+                            ? new Change.Include(exclusion())
+                            : new Change.SetConditions(id(), conditions());
             default -> new Change.Form(new ConfigVersion(number(), random.nextLong()));
         };
     }
@@ -313,5 +323,21 @@ final class RandomMessages {
 
     private <T> T oneOf(T[] all) {
         return all[random.nextInt(all.length)];
+    }
+
+    private ServerConditions conditions() {
+        Fitness fitness = Fitness.values()[random.nextInt(Fitness.values().length)];
+        return new ServerConditions(
+                ImmutableSortedMap.of(
+                        text(9), new HealthCondition(fitness, text(200), random.nextBoolean())),
+                ImmutableSortedSet.copyOf(list(3, () -> text(9))),
+                ImmutableSortedSet.copyOf(
+                        list(
+                                3,
+                                () ->
+                                        new Fence(
+                                                text(9),
+                                                id(),
+                                                new Incarnation(random.nextLong(), number())))));
     }
 }

@@ -9,7 +9,10 @@ import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fence;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
@@ -20,6 +23,7 @@ import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
@@ -130,6 +134,7 @@ public final class Samples {
                                                 ServerState.State.OUT,
                                                 false))),
                 ImmutableSortedSet.of(),
+                ImmutableSortedMap.of(),
                 new RecoveryHistory(
                         ImmutableList.of(0x1122334455667788L), ImmutableSortedSet.of(FLIP1)));
     }
@@ -206,6 +211,7 @@ public final class Samples {
                                         new Change.Configure(new ConfigVersion(2, 3)),
                                         new Change.Exclude(exclusion),
                                         new Change.Include(exclusion),
+                                        new Change.SetConditions(FLIP, conditions()),
                                         new Change.Form(new ConfigVersion(0, 3)))))
                 .put(
                         "promised",
@@ -230,7 +236,9 @@ public final class Samples {
                 .put(
                         "configuration-offered",
                         new Message.ConfigurationOffered(new ConfigVersion(2, 9), "{}"))
-                .put("excluding", new Message.ExclusionRequest(3, ImmutableList.of(exclusion)))
+                .put(
+                        "excluding",
+                        new Message.ExclusionRequest(3, ImmutableList.of(exclusion), conditions()))
                 .put("chosen-recovered", new Message.Chosen(recovered()))
                 .put(
                         "recovery-asked",
@@ -244,5 +252,12 @@ public final class Samples {
                 .put("keys-offered", new Message.KeysOffered(7, ImmutableList.of("one", "two")))
                 .put("of-a-later-version", new Message.Unknown(99))
                 .buildOrThrow();
+    }
+
+    private static ServerConditions conditions() {
+        return new ServerConditions(
+                ImmutableSortedMap.of("ip", new HealthCondition(Fitness.UNFIT, "no", true)),
+                ImmutableSortedSet.of("web"),
+                ImmutableSortedSet.of(new Fence("ip", FLIP, new Incarnation(11, 2))));
     }
 }

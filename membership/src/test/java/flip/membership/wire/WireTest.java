@@ -17,6 +17,8 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -224,6 +226,12 @@ class WireTest {
 
         byte[] bytes = Wire.encodeState(persistentState);
 
+        int viewBytes = Wire.encode(new Message(Samples.header(), new Message.Chosen(view))).length;
+        int idBytes = Roster.MAX_SERVERS * (1 + ServerId.MAX_BYTES);
+        // The ids stand once with the conditions, and once among the vacant seats.
+        assertThat(2 * (viewBytes + 2 * idBytes + ServerConditions.MAX_TOTAL_BYTES))
+                .as("two views in a frame")
+                .isLessThan(1 << 20);
         assertThat(bytes.length).isLessThan(Wire.MAX_STATE_BYTES);
         assertThat(Wire.decodeState(bytes)).isEqualTo(persistentState);
     }

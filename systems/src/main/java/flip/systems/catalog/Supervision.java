@@ -55,14 +55,6 @@ public record Supervision(
                 Duration.ofSeconds(60));
     }
 
-    /**
-     * Returns whether the placement reads the fitness of servers. Earlier versions of flip do not,
-     * and all servers must compute one plan (I3). So it needs a key that those versions refuse.
-     */
-    public boolean isPlacedByFitness() {
-        return !health.isEmpty() || releasesWhenAllFail || !failback.isZero();
-    }
-
     /** All programs that are configured. */
     public List<Program> programs() {
         Stream<Program> checks =

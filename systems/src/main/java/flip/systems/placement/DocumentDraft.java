@@ -1,11 +1,12 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
-import flip.membership.protocol.ServerCondition;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
@@ -256,14 +257,19 @@ public final class DocumentDraft {
                 next,
                 view.with(
                         ImmutableSortedSet.copyOf(
-                                Sets.filter(view.exclusions(), it -> !endsByFailback(it)))));
+                                Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
+                        Maps.transformValues(view.conditions(), this::afterFailbacks)));
     }
 
-    private boolean endsByFailback(Exclusion entry) {
-        Fitness fitness = view.fitness(entry.server(), entry.system());
-        boolean isOfFailure =
-                ServerCondition.in(entry).isEmpty() && !entry.group().equals(Exclusion.ALL);
-        return failbacks.test(entry.system())
-                && (isOfFailure || fitness.compareTo(Fitness.WAITING) <= 0);
+    private ServerConditions afterFailbacks(ServerConditions before) {
+        return new ServerConditions(
+                ImmutableSortedMap.copyOf(
+                        Maps.filterEntries(
+                                before.health(),
+                                it ->
+                                        !failbacks.test(it.getKey())
+                                                || it.getValue().fitness() != Fitness.WAITING)),
+                ImmutableSortedSet.copyOf(Sets.filter(before.failed(), it -> !failbacks.test(it))),
+                before.fenced());
     }
 }

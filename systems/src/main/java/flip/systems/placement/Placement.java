@@ -7,7 +7,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
-import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -39,7 +38,7 @@ public final class Placement {
     Placement(SystemSpec spec, View view) {
         this.spec = spec;
         this.view = view;
-        fitness = Maps.toMap(spec.servers(), server -> fitness(spec, view, server));
+        fitness = Maps.toMap(spec.servers(), server -> view.fitness(server, spec.name()));
         up = only(spec.servers(), server -> view.isAvailable(server) && !mustRelease(server));
     }
 
@@ -101,7 +100,10 @@ public final class Placement {
             case WAITING -> Optional.of("waiting for the failback");
             case FIT, FALLING ->
                     Optional.of("excluded after a failure")
-                            .filter(it -> view.isExcluded(server, spec.name(), group.name()));
+                            .filter(
+                                    it ->
+                                            view.isExcluded(server, spec.name(), group.name())
+                                                    || view.isStandby(server, spec.name()));
         };
     }
 
@@ -114,31 +116,23 @@ public final class Placement {
                 group.constraints().isEmpty()
                         ? up
                         : only(up, server -> group.blockingConstraint(server).isEmpty());
-        if (view.exclusions().isEmpty()) {
+        if (view.exclusions().isEmpty() && view.conditions().isEmpty()) {
             return allowed;
         }
         ImmutableList<ServerId> able =
-                only(allowed, server -> isAble(spec, view, server, group, fitness(server)));
+                only(allowed, server -> !view.isExcluded(server, spec.name(), group.name()));
         if (able.isEmpty()) {
             return allowed;
         }
         List<Fitness> found = able.stream().map(this::fitness).distinct().sorted().toList();
-        ImmutableList<ServerId> unexcluded =
+        ImmutableList<ServerId> active =
                 only(
                         able,
                         server ->
-                                !view.isExcluded(server, spec.name(), group.name())
+                                !view.isStandby(server, spec.name())
                                         && found.stream()
                                                 .noneMatch(it -> it.isBetterThan(fitness(server))));
-        return unexcluded.isEmpty()
-                ? only(able, server -> fitness(server) == found.get(0))
-                : unexcluded;
-    }
-
-    private static Fitness fitness(SystemSpec spec, View view, ServerId server) {
-        return spec.supervision().isPlacedByFitness()
-                ? view.fitness(server, spec.name())
-                : Fitness.FIT;
+        return active.isEmpty() ? only(able, server -> fitness(server) == found.get(0)) : active;
     }
 
     /**
@@ -147,14 +141,7 @@ public final class Placement {
      */
     public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
         return group.blockingConstraint(server).isEmpty()
-                && isAble(spec, view, server, group, fitness(spec, view, server));
-    }
-
-    private static boolean isAble(
-            SystemSpec spec, View view, ServerId server, DataGroup group, Fitness fitness) {
-        return fitness == Fitness.FIT
-                ? !view.isExcluded(server, spec.name(), group.name())
-                : !view.exclusions().contains(new Exclusion(server, spec.name(), group.name()));
+                && !view.isExcluded(server, spec.name(), group.name());
     }
 
     private static ImmutableList<ServerId> only(List<ServerId> servers, Predicate<ServerId> test) {

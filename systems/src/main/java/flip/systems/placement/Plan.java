@@ -22,6 +22,7 @@ import java.util.Optional;
 public final class Plan {
     private final View view;
     private final Timing timing;
+    private final int serverCount;
     private final Revision revision;
     private final ImmutableSortedMap<String, SystemSpec> systems;
     private final ImmutableSortedMap<DataGroupName, PlacedGroup> groups;
@@ -39,6 +40,7 @@ public final class Plan {
     public Plan(ClusterSpec clusterSpec, View view, ServerId self) {
         this.view = view;
         timing = clusterSpec.configuration().timing();
+        serverCount = clusterSpec.configuration().roster().servers().size();
         systems = clusterSpec.systems();
         revision = clusterSpec.revision();
         String text = clusterSpec.configuration().text();
@@ -81,6 +83,11 @@ public final class Plan {
 
     public Timing timing() {
         return timing;
+    }
+
+    /** Number of configured servers. */
+    public int serverCount() {
+        return serverCount;
     }
 
     public Revision revision() {
@@ -132,8 +139,8 @@ public final class Plan {
 
     /** Servers that should hold any datum of a system. */
     public ImmutableSet<ServerId> owners(String system) {
-        return groups.values().stream()
-                .filter(placed -> placed.spec().name().equals(system))
+        return groups.tailMap(new DataGroupName(system, "")).values().stream()
+                .takeWhile(placed -> placed.spec().name().equals(system))
                 .flatMap(placed -> placed.owners().stream())
                 .collect(ImmutableSet.toImmutableSet());
     }

@@ -1,8 +1,10 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
@@ -30,6 +32,8 @@ final class RandomCluster {
 
     /** Entries of the view: failed scripts, and waits for a failback. */
     final Set<Exclusion> exclusions = new TreeSet<>();
+
+    final Map<ServerId, ServerConditions> conditions = new TreeMap<>();
 
     /** Names of the data, by system. No name is in two systems. */
     final TreeMap<String, List<String>> data = new TreeMap<>();
@@ -131,7 +135,7 @@ final class RandomCluster {
                                 .map(ServerId::value)
                                 .filter(it -> !down.contains(it))
                                 .toArray(String[]::new));
-        return Given.excluding(plain, exclusions.toArray(Exclusion[]::new));
+        return plain.with(ImmutableSortedSet.copyOf(exclusions), conditions);
     }
 
     /** Puts the edited file in force. */

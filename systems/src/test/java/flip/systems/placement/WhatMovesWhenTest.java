@@ -2,10 +2,13 @@ package flip.systems.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
-import flip.membership.protocol.ServerCondition;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
@@ -132,12 +135,13 @@ class WhatMovesWhenTest {
     /** Lets a server come back that waits for its failback, as {@code LocalFitness} says it. */
     private static void comeBackWaiting(RandomCluster cluster, String server) {
         cluster.down.remove(server);
-        for (String system : cluster.data.keySet()) {
-            cluster.exclusions.add(new Exclusion(new ServerId(server), system, Exclusion.ALL));
-            cluster.exclusions.add(
-                    new ServerCondition(new ServerId(server), system, Fitness.WAITING.word(), "")
-                            .entry());
-        }
+        HealthCondition waiting = new HealthCondition(Fitness.WAITING, "", true);
+        cluster.conditions.put(
+                new ServerId(server),
+                new ServerConditions(
+                        ImmutableSortedMap.copyOf(Maps.toMap(cluster.data.keySet(), it -> waiting)),
+                        ImmutableSortedSet.of(),
+                        ImmutableSortedSet.of()));
     }
 
     @Test
@@ -158,7 +162,7 @@ class WhatMovesWhenTest {
                     assertThat(moved(without, cluster)).isEqualTo(on(holder, without));
 
                     cluster.down.clear();
-                    cluster.exclusions.clear();
+                    cluster.conditions.clear();
                     assertThat(cluster.owners()).isEqualTo(first);
                 });
     }

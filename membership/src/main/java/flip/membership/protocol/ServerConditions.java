@@ -1,0 +1,38 @@
+package flip.membership.protocol;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+
+/**
+ * All that one server reports about its systems. A view takes the report as a whole, so any number
+ * of systems move in one round.
+ *
+ * @param health condition of each system for which the server is not fit
+ * @param failed systems of which so many groups fail there that the server is given none
+ * @param fenced fences that have succeeded or timed out, so that nobody waits for them any more
+ */
+public record ServerConditions(
+        ImmutableSortedMap<String, HealthCondition> health,
+        ImmutableSortedSet<String> failed,
+        ImmutableSortedSet<Fence> fenced) {
+    /**
+     * Most bytes of the conditions of all servers. Two full views must fit into a frame of 1 MiB.
+     */
+    public static final int MAX_TOTAL_BYTES = 240 * 1024;
+
+    /** Part of that for reasons. A valid configuration cannot need more than the rest. */
+    public static final int MAX_TOTAL_REASON_BYTES = 48 * 1024;
+
+    /** Conditions of a server on which all is well. */
+    public static final ServerConditions NONE =
+            new ServerConditions(
+                    ImmutableSortedMap.of(), ImmutableSortedSet.of(), ImmutableSortedSet.of());
+
+    public boolean isEmpty() {
+        return equals(NONE);
+    }
+
+    public HealthCondition healthOf(String system) {
+        return health.getOrDefault(system, HealthCondition.FIT);
+    }
+}
