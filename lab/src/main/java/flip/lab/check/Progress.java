@@ -1,5 +1,6 @@
 package flip.lab.check;
 
+import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
@@ -32,7 +33,7 @@ public final class Progress {
         this.truth = truth;
         this.former = former;
         this.spec = spec;
-        this.stuck = Set.copyOf(stuck);
+        this.stuck = ImmutableSet.copyOf(stuck);
     }
 
     /** Returns a datum that another server could hold, and none does. */
