@@ -6,6 +6,7 @@ import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
+import java.util.Optional;
 
 /** Event that a node takes. Events are records, so that they can be queued, logged and replayed. */
 public sealed interface Event {
@@ -37,7 +38,16 @@ public sealed interface Event {
     record Found(String system, String datum) implements Report {}
 
     /**
-     * The checks of this host have another result for a system. The reason is empty if it is fit.
+     * One try of a health check of {@link Node#plan} has ended.
+     *
+     * @param check id of the check
+     * @param failure why the try failed; empty if it passed
+     */
+    record Probed(String system, long check, Optional<String> failure) implements Report {}
+
+    /**
+     * The interfaces or drivers of this host give a system another fitness. The reason is empty if
+     * it is fit.
      */
     record Checked(String system, Fitness fitness, String reason) implements Report {}
 

@@ -22,8 +22,7 @@ import java.util.Set;
 final class LocalFitness {
     private final ServerId self;
     private final String system;
-    private Fitness checked = Fitness.FIT;
-    private String reason = "";
+    private final SystemHealth health = new SystemHealth();
     private boolean standby;
 
     /** Whether this server lost its data, and they do not return yet. */
@@ -48,9 +47,8 @@ final class LocalFitness {
         this.system = system;
     }
 
-    void checked(Fitness fitness, String why) {
-        checked = fitness;
-        reason = why;
+    SystemHealth health() {
+        return health;
     }
 
     /** Ends the wait for the failback. */
@@ -61,6 +59,8 @@ final class LocalFitness {
 
     /** Returns the condition that this server wants in the view. */
     HealthCondition update(Moment now, Plan plan, Standing standing) {
+        HealthCondition worst = health.update(now, () -> plan.owners(system).contains(self));
+        Fitness checked = worst.fitness();
         SystemSpec spec = plan.systems().get(system);
         Moment tieEndedAt = tieEndsAt;
         tieEndsAt = Moment.FOREVER;
@@ -68,7 +68,7 @@ final class LocalFitness {
             failback();
             return HealthCondition.FIT;
         }
-        updateWaiting(now, plan, spec.supervision().failback(), standing);
+        updateWaiting(now, plan, spec.supervision().failback(), standing, checked);
         Fitness fitness = checked == Fitness.FIT && waiting ? Fitness.WAITING : checked;
         if (fitness == Fitness.FIT) {
             standby = false;
@@ -81,11 +81,12 @@ final class LocalFitness {
         } else {
             standby |= !plan.owners(system).contains(self);
         }
-        String why = fitness == Fitness.WAITING ? failbackWords(spec) : reason;
+        String why = fitness == Fitness.WAITING ? failbackWords(spec) : worst.reason();
         return new HealthCondition(fitness, why, standby);
     }
 
-    private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing) {
+    private void updateWaiting(
+            Moment now, Plan plan, Duration failback, Standing standing, Fitness checked) {
         boolean up = standing == Standing.UP;
         if (failback.isZero() || (up && plan.owners(system).contains(self))) {
             failback();
@@ -138,6 +139,6 @@ final class LocalFitness {
 
     /** Moment at which {@link #update} is due. */
     Moment wakeAt() {
-        return Moment.earlier(failbackAt, tieEndsAt);
+        return Moment.earlier(health.wakeAt(), Moment.earlier(failbackAt, tieEndsAt));
     }
 }

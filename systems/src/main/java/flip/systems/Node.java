@@ -395,6 +395,11 @@ public final class Node {
         return reconciler.settlement().held(names, membership.members(lastStep));
     }
 
+    /** Reason of each check that does not pass. A view has only the worst, and needs a quorum. */
+    public List<String> healthProblems() {
+        return reconciler.healthProblems();
+    }
+
     /** Fences that this server must run until {@link Event.Fenced}. */
     public List<Fence> dueFences() {
         return reconciler.fences().due();

@@ -104,6 +104,7 @@ final class Reconciler {
                         trigger,
                         actions);
         holdings.sweep(leftBehind, foreign);
+        wantedExclusions.configureChecks(true);
     }
 
     // Events.
@@ -130,12 +131,16 @@ final class Reconciler {
             if (before.view().isFormed()
                     && plan.revision().hasFailbackSince(before.revision(), system)) {
                 wantedExclusions.fitness(system).failback();
+                wantedExclusions.fitness(system).health().endPenalty();
                 pendingGroups.forgetFailures(system);
                 rollbacks.retry(system);
             }
         }
         settlement.planned(plan);
         actions.addAll(desiredState.planned(plan));
+        if (!before.view().configVersion().equals(plan.view().configVersion())) {
+            wantedExclusions.configureChecks(!before.view().isFormed());
+        }
         pendingGroups.planned(now, plan);
         holdings.planned(plan);
         rollbacks.planned(before, plan);
@@ -176,7 +181,10 @@ final class Reconciler {
         } else if (event instanceof Event.Found found) {
             found(new DatumName(found.system(), found.datum()));
         } else if (event instanceof Event.Checked checked) {
-            wantedExclusions.fitness(checked.system()).checked(checked.fitness(), checked.reason());
+            wantedExclusions.fitness(checked.system()).health().hostChecked(checked);
+            trigger.change();
+        } else if (event instanceof Event.Probed probed
+                && wantedExclusions.fitness(probed.system()).health().probed(probed)) {
             trigger.change();
         } else if (event instanceof Event.Fenced fenced) {
             fences.succeeded(fenced.fence());
@@ -436,6 +444,10 @@ final class Reconciler {
 
     Settlement settlement() {
         return settlement;
+    }
+
+    List<String> healthProblems() {
+        return wantedExclusions.healthProblems();
     }
 
     Fences fences() {

@@ -14,6 +14,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.View;
 import flip.systems.LocalFitness.Standing;
+import flip.systems.placement.Plan;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +51,25 @@ final class WantedExclusions {
         return fitness.computeIfAbsent(system, it -> new LocalFitness(desiredState.self(), it));
     }
 
+    /** Takes the health checks of the plan in force. */
+    void configureChecks(boolean isStarting) {
+        Plan plan = desiredState.plan();
+        plan.systemNames().forEach(this::fitness);
+        fitness.forEach(
+                (system, each) ->
+                        each.health()
+                                .configure(
+                                        plan.healthChecks(system, desiredState.self()),
+                                        isStarting));
+    }
+
+    List<String> healthProblems() {
+        return fitness.values().stream()
+                .flatMap(it -> it.health().problems())
+                .map(HealthCondition::reason)
+                .toList();
+    }
+
     /**
      * Decides what the fitness of this server means under the present plan. Returns when that is
      * due again.
@@ -58,7 +78,7 @@ final class WantedExclusions {
         // A voter with a new disk remembers nothing, but it has begun a generation.
         boolean isNew = holdings.isForeignPossible() && desiredState.view().generation() <= 1;
         Standing absent = isNew ? Standing.NEW : Standing.RETURNING;
-        desiredState.plan().systemNames().forEach(this::fitness);
+
         health.clear();
         Moment wake = Moment.FOREVER;
         for (Map.Entry<String, LocalFitness> each : fitness.entrySet()) {

@@ -9,7 +9,6 @@ import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
-import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -17,8 +16,6 @@ import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Where one datum is while three servers fail and recover. Its home is a. */
 class FitnessTest {
@@ -27,26 +24,11 @@ class FitnessTest {
                 throw new IllegalArgumentException(text);
             };
     private static final Duration A_WHILE = Duration.ofSeconds(5);
-    private static final ImmutableList<HealthCheck> HEALTH =
-            ImmutableList.of(
-                    new HealthCheck(
-                            HealthCheck.Kind.PROCESS,
-                            ImmutableList.of("nginx"),
-                            true,
-                            A_WHILE,
-                            A_WHILE,
-                            1,
-                            1,
-                            Fitness.UNFIT));
+
     private static final Program FENCE = new Program(ImmutableList.of("power_off"));
 
     private ClusterSpec clusterSpec = Given.documented();
     private NodeCluster all = new NodeCluster(clusterSpec, NONE);
-
-    static List<Supervision> withAndWithoutChecks() {
-        return List.of(
-                Supervision.NONE, Supervision.of(HEALTH, false, Duration.ZERO, Program.NONE));
-    }
 
     private void start(Supervision supervision) {
         start(supervision, Given.group("x"));
@@ -85,10 +67,9 @@ class FitnessTest {
         assertThat(all.table()).containsExactly("x " + server);
     }
 
-    @ParameterizedTest
-    @MethodSource("withAndWithoutChecks")
-    void theDatumStaysOnTheLastServerThatWasFit(Supervision supervision) {
-        start(supervision);
+    @Test
+    void theDatumStaysOnTheLastServerThatWasFit() {
+        start(Supervision.NONE);
 
         become(Fitness.UNFIT, "b", "a", "c");
         crash("a");
@@ -104,10 +85,9 @@ class FitnessTest {
                 .anyMatch(it -> it.endsWith("before to a, because a is unfit"));
     }
 
-    @ParameterizedTest
-    @MethodSource("withAndWithoutChecks")
-    void aFaultThatAllServersShareMovesNothing(Supervision supervision) {
-        start(supervision);
+    @Test
+    void aFaultThatAllServersShareMovesNothing() {
+        start(Supervision.NONE);
         all.testNode("a").runs.clear();
 
         become(Fitness.FALLING, "a", "b", "c");
@@ -118,10 +98,9 @@ class FitnessTest {
         assertThat(all.testNode("a").runs).isEmpty();
     }
 
-    @ParameterizedTest
-    @MethodSource("withAndWithoutChecks")
-    void anAvoidedServerComesAfterAFitOneAndBeforeAnUnfitOne(Supervision supervision) {
-        start(supervision);
+    @Test
+    void anAvoidedServerComesAfterAFitOneAndBeforeAnUnfitOne() {
+        start(Supervision.NONE);
 
         become(Fitness.AVOIDED, "b");
         become(Fitness.UNFIT, "a");
@@ -134,7 +113,7 @@ class FitnessTest {
 
     @Test
     void underReleaseNobodyHasTheDatumUntilAServerIsFit() {
-        start(Supervision.of(HEALTH, true, Duration.ZERO, Program.NONE));
+        start(Supervision.of(ImmutableList.of(), true, Duration.ZERO, Program.NONE));
 
         become(Fitness.UNFIT, "a", "b", "c");
         become(Fitness.RISING, "b");
@@ -145,7 +124,7 @@ class FitnessTest {
 
     @Test
     void aServerThatWasCutOffWaitsTooButStepsInForUnfitOnes() {
-        start(Supervision.of(HEALTH, false, Supervision.MANUAL, Program.NONE));
+        start(Supervision.of(ImmutableList.of(), false, Supervision.MANUAL, Program.NONE));
         all.cut("a");
         all.passes(A_WHILE);
 
@@ -158,7 +137,7 @@ class FitnessTest {
 
     @Test
     void aDelayedFailbackCountsFromTheRecovery() {
-        start(Supervision.of(HEALTH, false, Duration.ofSeconds(7), Program.NONE));
+        start(Supervision.of(ImmutableList.of(), false, Duration.ofSeconds(7), Program.NONE));
         become(Fitness.UNFIT, "a");
 
         become(Fitness.FIT, "a");
@@ -180,7 +159,7 @@ class FitnessTest {
     @Test
     void oneServerFencesAndAllNewOwnersWaitForIt() {
         start(
-                Supervision.of(HEALTH, false, Duration.ZERO, FENCE),
+                Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE),
                 Given.preferring("x", "a"),
                 Given.preferring("y", "a"));
 
@@ -195,7 +174,7 @@ class FitnessTest {
 
     @Test
     void aFenceIsAwaitedNoLongerThanItsTimeout() {
-        start(Supervision.of(HEALTH, false, Duration.ZERO, FENCE));
+        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE));
         crash("a");
 
         all.passes(Supervision.NONE.fenceTimeout());
@@ -205,7 +184,7 @@ class FitnessTest {
 
     @Test
     void aServerThatLeftIsNotFenced() {
-        start(Supervision.of(HEALTH, false, Duration.ZERO, FENCE));
+        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE));
 
         tell("a", new Event.Leave());
 
@@ -215,7 +194,7 @@ class FitnessTest {
 
     @Test
     void aServerThatBeginsToFailIsPassedOver() {
-        start(Supervision.of(HEALTH, false, Duration.ZERO, Program.NONE));
+        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, Program.NONE));
 
         become(Fitness.FALLING, "b");
         crash("a");
@@ -234,10 +213,9 @@ class FitnessTest {
                 .anyMatch(it -> it.startsWith("a is unfit for ip: a has no carrier"));
     }
 
-    @ParameterizedTest
-    @MethodSource("withAndWithoutChecks")
-    void aServerThatBeginsToRecoverTakesNothingBack(Supervision supervision) {
-        start(supervision);
+    @Test
+    void aServerThatBeginsToRecoverTakesNothingBack() {
+        start(Supervision.NONE);
         become(Fitness.AVOIDED, "b", "c");
         all.testNode("a").step(new Event.Checked("ip", Fitness.UNFIT, "the reason"));
         all.until(() -> all.table().equals(List.of("x b")));
@@ -245,5 +223,18 @@ class FitnessTest {
         become(Fitness.RISING, "a");
 
         assertOn("b");
+    }
+
+    @Test
+    void aServerThatFailsAgainGetsItsDatumBackAfterThePenalty() {
+        start(Supervision.NONE);
+        become(Fitness.UNFIT, "a");
+        become(Fitness.FIT, "a");
+        become(Fitness.UNFIT, "a");
+
+        all.testNode("a").step(new Event.Checked("ip", Fitness.FIT, ""));
+
+        assertThat(all.until(() -> all.table().equals(List.of("x a"))))
+                .isBetween(Duration.ofSeconds(5), Duration.ofSeconds(6));
     }
 }

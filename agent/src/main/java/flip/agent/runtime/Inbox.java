@@ -79,8 +79,8 @@ final class Inbox {
     }
 
     private void arrived(Event event) {
-        if (event instanceof Event.Checked checked) {
-            checks.add(checked);
+        if (event instanceof Event.Checked || event instanceof Event.Probed) {
+            checks.add((Event.Report) event);
         } else {
             events.add(event);
         }

@@ -138,7 +138,7 @@ public final class NodeLoop implements World {
                 () -> {
                     endpoint = Optional.of(bound);
                     nodeServices.watch().setEventListener(this::submit);
-                    health.use(clusterSpec);
+
                     refreshClusterSpec(); // A view may have been agreed before a restart.
                     dispatch(new Event.Ticked());
                     nodeServices.drivers().setListener(this::submit);
@@ -314,6 +314,7 @@ public final class NodeLoop implements World {
                 untold.clear();
             }
             if (!over) { // After the log, where a cause must come before its effect.
+                health.use(node.plan());
                 hooks.stepped(isLeased(), node.dueFences());
             }
         } catch (RuntimeException | Error e) {
@@ -431,7 +432,6 @@ public final class NodeLoop implements World {
         slowReleases.use(clusterSpec);
         duplicateDetector.use(clusterSpec);
         hostMonitor.ifPresent(look -> look.use(found));
-        health.use(clusterSpec);
     }
 
     /** Names who looks at the host after a failure, a new view or a new cluster spec. */

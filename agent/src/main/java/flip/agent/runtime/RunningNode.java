@@ -207,7 +207,7 @@ public final class RunningNode implements AutoCloseable {
     public List<String> hostProblems() {
         return Stream.of(
                         endpoint.problem().stream(),
-                        node.health().reasons().stream(),
+                        node.node().healthProblems().stream(),
                         plugins.problems().stream(),
                         hostMonitor.problems().stream(),
                         returning.stream().map(RunningNode::putBack),

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -230,6 +231,8 @@ class ReplayTest {
                         new Event.Failed("a system", "", text),
                         new Event.Propose(7, text),
                         new Event.ContactsFound(text),
+                        new Event.Probed(text, -7, Optional.of(text)),
+                        new Event.Probed(text, 7, Optional.empty()),
                         new Event.Fenced(new Fence(text, new ServerId("b"), new Incarnation(1, 2))),
                         new Event.Checked(text, Fitness.UNFIT, "no carrier"),
                         new Event.Checked(text, Fitness.FIT, ""),

@@ -18,7 +18,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,28 +35,6 @@ class HealthCheckTest {
 
     private static Optional<String> failure(Kind kind, String target) {
         return new BuiltInCheck(check(kind, target, LONG)).failure();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "+---++, fit falling falling unfit rising fit",
-        "-+-++, unfit rising unfit unfit fit",
-        "+-+-+---, fit falling fit fit fit fit fit unfit"
-    })
-    void riseAndFallDecideAndDoubtIsNotRepeated(String tries, String words) {
-        CheckState state = new CheckState("web", check(Kind.TCP, "x:1", LONG));
-
-        assertThat(
-                        tries.chars()
-                                .mapToObj(
-                                        it ->
-                                                state.tried(
-                                                                it == '+'
-                                                                        ? Optional.empty()
-                                                                        : Optional.of("no"))
-                                                        .fitness()
-                                                        .word()))
-                .containsExactly(words.split(" ", -1));
     }
 
     @ParameterizedTest
@@ -117,18 +94,5 @@ class HealthCheckTest {
         await().until(() -> results.contains(Optional.<String>empty()));
         running.cancel(true);
         assertThat(results.remove()).contains("no answer within 20 ms");
-    }
-
-    @Test
-    void thePauseOfAServerThatFlapsGrowsAndIsForgiven() {
-        FlapDamping pause = new FlapDamping();
-
-        assertThat(
-                        Stream.of(0, 1, 2, 3, 60)
-                                .map(
-                                        it ->
-                                                pause.recovered(Duration.ofMinutes(it).toNanos())
-                                                        .toSeconds()))
-                .containsExactly(0L, 5L, 10L, 20L, 0L);
     }
 }

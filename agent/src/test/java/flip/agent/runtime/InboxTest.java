@@ -67,11 +67,12 @@ class InboxTest {
                         new Event.DriverEnded(NAME),
                         new Event.Found(NAME, "2"));
 
+        // The host monitor may add a report of its own to a batch.
         assertThat(stepsOf(events))
-                .containsExactly(
-                        "reported 1 found watched 1",
-                        "driver-ended watched",
-                        "reported 1 found watched 2");
+                .satisfiesExactly(
+                        it -> assertThat(it).contains("found watched 1"),
+                        it -> assertThat(it).isEqualTo("driver-ended watched"),
+                        it -> assertThat(it).contains("found watched 2"));
     }
 
     @Test

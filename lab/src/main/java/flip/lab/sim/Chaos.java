@@ -9,6 +9,7 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.systems.Event;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -301,13 +302,20 @@ final class Chaos {
 
     private void become(SimHost host, Fitness fitness) {
         String system = any(cluster.simConfig().systems()).name();
-        host.becomes(system, fitness);
-        later(spans(0.1, 8), () -> host.becomes(system, Fitness.FIT));
+        host.health().hostBecomes(system, fitness);
+        later(spans(0.1, 8), () -> host.health().hostBecomes(system, Fitness.FIT));
     }
 
     private void failChecks(SimHost host) {
+        SystemSpec system = any(cluster.simConfig().systems());
         for (SimHost each : random.nextBoolean() ? List.of(host) : cluster.hosts()) {
-            become(each, random.nextBoolean() ? Fitness.UNFIT : any(List.of(Fitness.values())));
+            if (system.supervision().health().isEmpty() || random.nextInt(4) == 0) {
+                become(each, any(List.of(Fitness.values())));
+            } else {
+                HealthCheck check = any(system.supervision().health());
+                each.health().fail(system.name(), check);
+                later(spans(0.1, 8), () -> each.health().recover(system.name(), check));
+            }
         }
         cluster.holds().byServer(host.id()).stream()
                 .map(Hold::datum)
@@ -397,7 +405,7 @@ final class Chaos {
             host.lateness(20_000);
             host.disk().latency(Math.min(2_000_000, cluster.guard().toNanos() / 20));
             host.disk().stallEnds();
-            host.becomesFit();
+            host.health().recoverAll();
             host.resume();
         }
     }

@@ -4,6 +4,7 @@ import flip.membership.protocol.Moment;
 import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.World;
+import flip.systems.placement.Plan;
 
 /** Node, as the simulator sees it. */
 interface Core {
@@ -22,4 +23,7 @@ interface Core {
 
     /** Status for operators, and for the checkers. */
     NodeStatus status(Moment now);
+
+    /** Plan that is in force. */
+    Plan plan();
 }

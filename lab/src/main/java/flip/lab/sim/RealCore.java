@@ -10,6 +10,7 @@ import flip.systems.NodeStatus;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.placement.Plan;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -46,5 +47,10 @@ final class RealCore implements Core {
     @Override
     public NodeStatus status(Moment now) {
         return node.status(now);
+    }
+
+    @Override
+    public Plan plan() {
+        return node.plan();
     }
 }

@@ -69,7 +69,9 @@ final class SimConfigs {
                 it.supervision());
     }
 
-    /** Gives each system a health check, and draws its failback and what happens when all fail. */
+    /**
+     * Gives each system two health checks, and draws its failback and what happens when all fail.
+     */
     static SimConfig withHealth(SimConfig it, RandomGenerator random) {
         List<Duration> failbacks =
                 List.of(Duration.ZERO, it.timing().longestBinding(), Supervision.MANUAL);
@@ -82,17 +84,23 @@ final class SimConfigs {
     }
 
     static Supervision health(boolean releases, Duration failback) {
-        Duration second = Duration.ofSeconds(1);
-        HealthCheck check =
-                new HealthCheck(
-                        HealthCheck.Kind.PROCESS,
-                        ImmutableList.of("nginx"),
-                        true,
-                        second,
-                        second,
-                        1,
-                        1,
-                        Fitness.UNFIT);
-        return Supervision.of(ImmutableList.of(check), releases, failback, Program.NONE);
+        return Supervision.of(
+                ImmutableList.of(
+                        check("nginx", 2, Fitness.UNFIT), check("cache", 1, Fitness.AVOIDED)),
+                releases,
+                failback,
+                Program.NONE);
+    }
+
+    private static HealthCheck check(String process, int riseAndFall, Fitness failure) {
+        return new HealthCheck(
+                HealthCheck.Kind.PROCESS,
+                ImmutableList.of(process),
+                true,
+                SimHealthChecks.INTERVAL,
+                SimHealthChecks.INTERVAL,
+                riseAndFall,
+                riseAndFall,
+                failure);
     }
 }

@@ -5,7 +5,7 @@ import flip.lab.check.Checks;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
 import flip.lab.check.ReleaseBlocker;
-import flip.membership.protocol.Fitness;
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -15,7 +15,6 @@ import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** Host of one server: clock, disk, scripts and drivers. The process of a node may run on it. */
@@ -42,8 +41,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private final Tick tick;
     private final SimWorld simWorld;
 
-    /** Latest result of the checks of each system. */
-    private final TreeMap<String, Event> checked = new TreeMap<>();
+    private final SimHealthChecks health;
 
     private Optional<Core> core = Optional.empty();
     private String file;
@@ -70,6 +68,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         exemptions = new InvariantExemptions(id, simulation, simEnvironment, checks, holds);
         clock = new Clock(0, random);
         time = new ProcessClock(simulation, clock);
+        health = new SimHealthChecks(this, simulation);
         processor = new Processor(simulation);
         disk = new Disk(simulation, simulation.random("disk " + id), this);
         tick = new Tick(simulation, random, () -> processor.run(this::ticked));
@@ -111,7 +110,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         core = Optional.of(simEnvironment.process(this, book, time.now(), chance));
         status().ifPresent(it -> book.installed(it.view()));
         drivers.agentStarts();
-        checked.values().forEach(this::deliver);
+        health.use(core.orElseThrow().plan());
+        health.start();
         wake();
     }
 
@@ -145,6 +145,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         life++;
         core = Optional.empty();
         simWorld.end();
+        health.stop();
         paused = false;
         if (clock.isAsleep()) {
             clock.wake(simulation.nowNanos());
@@ -232,17 +233,6 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 });
     }
 
-    /** The checks of a system have another result. The agent notices that, also at its start. */
-    void becomes(String system, Fitness fitness) {
-        Event event = new Event.Checked(system, fitness, "by chance");
-        checked.put(system, event);
-        deliver(event);
-    }
-
-    void becomesFit() {
-        List.copyOf(checked.keySet()).forEach(system -> becomes(system, Fitness.FIT));
-    }
-
     /** An operator installs another file. */
     void file(String text) {
         file = text;
@@ -291,12 +281,16 @@ final class SimHost implements Disk.Owner, Driver.Agent {
             simWorld.heard(received.message());
         }
         long sent = simWorld.sent();
+        ConfigVersion planned = mine.plan().view().configVersion();
         stepObserver.steps(() -> mine.step(time.now(), event, simWorld), event);
         processor.sent(simWorld.sent() - sent);
         stepObserver.stepped(mine, time.now());
         leases.shows(time.whenNanos(mine.leaseUntil()), simulation.nowNanos());
         if (core.isPresent()) {
             drivers.stepped(event, time.onHost(mine.leaseUntil()));
+        }
+        if (!mine.plan().view().configVersion().equals(planned)) {
+            health.use(mine.plan());
         }
         simWorld.takeNewRevision().ifPresent(this::validateSoon);
         simWorld.takeEnding()
@@ -349,6 +343,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     String file() {
         return file;
+    }
+
+    SimHealthChecks health() {
+        return health;
     }
 
     Disk disk() {

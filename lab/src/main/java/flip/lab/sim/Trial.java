@@ -159,8 +159,13 @@ final class Trial {
                         .map(host -> host.scripts().longestFailing())
                         .max(Comparator.naturalOrder())
                         .orElse(Duration.ZERO);
+        Duration recovery =
+                cluster.hosts().stream()
+                        .map(host -> host.health().longestRecovery())
+                        .reduce(Duration.ZERO, Comparators::max);
         return ConvergenceDeadline.of(cluster.simConfig(), cluster.longestBinding(), letIn, left)
                 .plus(ConvergenceDeadline.untilTriedAgain(failing))
+                .plus(recovery)
                 .plus(longestProposal());
     }
 

@@ -17,7 +17,8 @@ class UnfitRestartTest {
                         SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"),
                         Rules.ALL);
         SimHost unfit = stage.host("a");
-        unfit.becomes(stage.cluster().simConfig().systems().get(0).name(), Fitness.UNFIT);
+        unfit.health()
+                .hostBecomes(stage.cluster().simConfig().systems().get(0).name(), Fitness.UNFIT);
         stage.run(5_000);
         int before = stage.lines().size();
 

@@ -3,7 +3,9 @@ package flip.systems.catalog;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
+import flip.membership.wire.Wire;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Check whether a server may have the data of a system (docs/guides/health.md).
@@ -40,6 +42,21 @@ public record HealthCheck(
         public String key() {
             return Ascii.toLowerCase(name());
         }
+    }
+
+    /** Identifies this check among those of its system. It changes with each setting. */
+    public long id() {
+        return Wire.digest(
+                List.of(
+                                kind,
+                                String.join("\0", words),
+                                exists,
+                                interval,
+                                timeout,
+                                rise,
+                                fall,
+                                failure)
+                        .toString());
     }
 
     /** The URL, address, name or path. */

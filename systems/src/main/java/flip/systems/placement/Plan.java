@@ -12,6 +12,7 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
@@ -165,6 +166,14 @@ public final class Plan {
     /** Groups of all systems that have a datum with that id. */
     public ImmutableList<PlacedGroup> groupsWith(String datum) {
         return byDatum.get(datum);
+    }
+
+    /** Checks that a server runs for a system; none if it does not carry that system. */
+    public ImmutableList<HealthCheck> healthChecks(String system, ServerId server) {
+        SystemSpec spec = systems.get(system);
+        return spec != null && spec.servers().contains(server)
+                ? spec.supervision().health()
+                : ImmutableList.of();
     }
 
     public ImmutableSet<String> systemNames() {

@@ -1,6 +1,7 @@
-package flip.agent.health;
+package flip.systems;
 
 import com.google.common.collect.Comparators;
+import flip.membership.protocol.Moment;
 import java.time.Duration;
 
 /** Time for which a server that flaps is avoided. It doubles with each failure. */
@@ -12,16 +13,16 @@ final class FlapDamping {
     private static final Duration RESET_AFTER = Duration.ofMinutes(30);
 
     private Duration next = Duration.ZERO;
-    private long lastNanos;
+    private Moment resetAt = Moment.NEVER;
 
     /** Notes the end of a failure, and returns the pause. There is none after the first. */
-    Duration recovered(long nowNanos) {
-        Duration pause = nowNanos - lastNanos > RESET_AFTER.toNanos() ? Duration.ZERO : next;
+    Duration recovered(Moment now) {
+        Duration pause = now.isAfter(resetAt) ? Duration.ZERO : next;
         next =
                 pause.isZero()
                         ? INITIAL_PENALTY
                         : Comparators.min(pause.multipliedBy(2), MAX_PENALTY);
-        lastNanos = nowNanos;
+        resetAt = now.plus(RESET_AFTER);
         return pause;
     }
 }

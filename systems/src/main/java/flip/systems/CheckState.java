@@ -1,7 +1,7 @@
-package flip.agent.health;
+package flip.systems;
 
 import flip.membership.protocol.Fitness;
-import flip.systems.Event;
+import flip.membership.protocol.HealthCondition;
 import flip.systems.catalog.HealthCheck;
 import java.util.Optional;
 
@@ -21,16 +21,21 @@ final class CheckState {
 
     private int steady = STABLE_RESULTS;
     private String reason = "";
-    private final String system;
+    private HealthCondition condition;
     private final HealthCheck check;
 
-    CheckState(String system, HealthCheck check) {
-        this.system = system;
+    /** Makes the state of a check that has this fitness until its first result. */
+    CheckState(HealthCheck check, Fitness initial) {
         this.check = check;
+        condition = new HealthCondition(initial, check + ": not checked yet", false);
+    }
+
+    HealthCondition condition() {
+        return condition;
     }
 
     /** Takes the result of a try. The first one decides alone. */
-    Event.Checked tried(Optional<String> failure) {
+    void tried(Optional<String> failure) {
         if (failure.isPresent() && (!tried || passing)) {
             reason = check + ": " + failure.get();
         }
@@ -45,7 +50,10 @@ final class CheckState {
         tried = true;
         Fitness fitness = fitness();
         String words = fitness == Fitness.RISING ? check + ": it has begun to pass" : reason;
-        return new Event.Checked(system, fitness, fitness == Fitness.FIT ? "" : words);
+        condition =
+                fitness == Fitness.FIT
+                        ? HealthCondition.FIT
+                        : new HealthCondition(fitness, words, false);
     }
 
     private Fitness fitness() {

@@ -1,0 +1,106 @@
+package flip.lab.sim;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Fitness;
+import flip.systems.Event;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Services and interfaces of a host, and the probes that the agent runs against them. */
+final class SimHealthChecks {
+    /** Interval of all simulated checks. */
+    static final Duration INTERVAL = Duration.ofMillis(400);
+
+    private record Target(String system, HealthCheck check) {}
+
+    private final SimHost host;
+    private final Simulation simulation;
+    private final Set<Target> failing = new LinkedHashSet<>();
+    private final Map<String, Event.Checked> hostFindings = new TreeMap<>();
+    private final Map<String, Integer> failures = new TreeMap<>();
+
+    /** Grows with each plan and each end of the process, so that earlier timers do nothing. */
+    private int era;
+
+    SimHealthChecks(SimHost host, Simulation simulation) {
+        this.host = host;
+        this.simulation = simulation;
+    }
+
+    /** The agent looks at the host before the node takes its first step. */
+    void start() {
+        report(hostFindings.values());
+    }
+
+    /** Runs the checks of a plan from now on. */
+    void use(Plan plan) {
+        int mine = ++era;
+        for (String system : plan.systemNames()) {
+            for (HealthCheck check : plan.healthChecks(system, host.id())) {
+                simulation.after(
+                        check.interval().toNanos() / 10,
+                        () -> probe(new Target(system, check), check.id(), mine));
+            }
+        }
+    }
+
+    void stop() {
+        era++;
+    }
+
+    private void probe(Target target, long id, int mine) {
+        if (mine != era) {
+            return;
+        }
+        if (!host.isPaused()) {
+            Optional<String> failure =
+                    failing.contains(target) ? Optional.of("by chance") : Optional.empty();
+            report(List.of(new Event.Probed(target.system(), id, failure)));
+        }
+        simulation.after(target.check().interval().toNanos(), () -> probe(target, id, mine));
+    }
+
+    /** Lets each try of a check fail. */
+    void fail(String system, HealthCheck check) {
+        failing.add(new Target(system, check));
+        failures.merge(system, 1, Integer::sum);
+    }
+
+    void recover(String system, HealthCheck check) {
+        failing.remove(new Target(system, check));
+    }
+
+    /** The interfaces of the host give a system another fitness. */
+    void hostBecomes(String system, Fitness fitness) {
+        Event.Checked finding = new Event.Checked(system, fitness, "by chance");
+        hostFindings.put(system, finding);
+        failures.merge(system, fitness == Fitness.FIT ? 0 : 1, Integer::sum);
+        report(List.of(finding));
+    }
+
+    void recoverAll() {
+        failing.clear();
+        List.copyOf(hostFindings.keySet()).forEach(system -> hostBecomes(system, Fitness.FIT));
+    }
+
+    /** Longest time until the host is fit again: {@code rise}, and the documented flap damping. */
+    Duration longestRecovery() {
+        int most = failures.values().stream().reduce(0, Math::max);
+        long penaltySeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
+        return INTERVAL.multipliedBy(most == 0 ? 0 : 3).plusSeconds(penaltySeconds);
+    }
+
+    private void report(Collection<? extends Event.Report> reports) {
+        if (!reports.isEmpty()) {
+            host.deliver(new Event.Reported(ImmutableList.copyOf(reports)));
+        }
+    }
+}
