@@ -23,11 +23,14 @@ sub new {
     my $no_filter = $@;
     # A shortage passes, and the next driver tries again. This one would have no kernel leases for as long as it runs.
     Flip::Lines::failed($no_filter =~ s/\n\z//r) if !$filter && grep { $! == $_ } SHORTAGES;
+    my %until;
+    # No packet filter sees an ARP announcement.
+    my $is_leased = sub { my $end = $until{$_[0]{system}}; !defined $end || $end > Flip::Clock::now() };
     return bless {
         addresses => Flip::Addresses->new,
-        announcements => Flip::Announcements->new(Flip::Announcements::AFTER_A_TAKE),
+        announcements => Flip::Announcements->new(Flip::Announcements::AFTER_A_TAKE, 0, $is_leased),
         filter => $filter, no_filter => $no_filter, leaving => undef, kernel_lease => undef,
-        held => {}, owner => {}, until => {},
+        held => {}, owner => {}, until => \%until,
     }, $class;
 }
 
@@ -78,6 +81,7 @@ sub take {
     my @guarded = grep { $_->{place}{kernel_lease} && $self->{kernel_lease} } good(@asked);
     my %wrong = @guarded ? $self->{kernel_lease}->arm(map { $_->{place} } @guarded) : ();
     @$_{qw(wrong unleased)} = map { $_, $_ eq Flip::KernelLease::ENDED } $wrong{$_->{system}} for @guarded;
+    $self->{kernel_lease}->clear_copies(map { $_->{place} } good(@asked)) if $self->{kernel_lease};
     $self->put_on(good(@asked));
     $self->forget(map { $_->{place} } grep { $_->{place} && !$self->{held}{named(@$_{qw(system datum)})} } @asked);
     return;
@@ -239,7 +243,10 @@ sub forget {
 sub renew {
     my ($self, %until) = @_;
     @{$self->{until}}{keys %until} = values %until;
-    return $self->{kernel_lease} ? $self->{kernel_lease}->arm : ();
+    my $lease = $self->{kernel_lease} // return;
+    my %wrong = $lease->arm;
+    $lease->clear_copies($self->everything) unless $self->is_empty;
+    return %wrong;
 }
 
 # A renewal was refused. A system that never had a lease then counts as one whose lease has ended.

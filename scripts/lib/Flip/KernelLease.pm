@@ -2,11 +2,13 @@
 # is in a certain set. The kernel itself removes it from the set when the lease of its system ends. No process of ours has to
 # be alive for that. All systems and interfaces share the tables: making a dozen takes longer than a short lease lasts.
 #
-# Linux answers for an address on every interface, and no kind of table sees all of that. So three tables of one name change together:
+# Linux answers for an address on every interface, and no kind of table sees all of that. So two tables of one name change together:
 #
-#   netdev   frames on the interface of the address, also the announcements of flip. An element is an interface and an address.
 #   inet     IP packets on any interface, in a tunnel, or from this host. An element is an address.
 #   arp      ARP packets that the kernel sends on any interface. An element is an address.
+#
+# Firewall tools save these tables, and restore them at any time. So they name no interface, which may be missing at boot. And they
+# drop nothing on a host that does not have the address.
 #
 # A renewal that comes too late must never take effect, wherever this process may have paused. But the kernel knows only for
 # how long an element shall live from now on, not until when. So there are two slots, of which one is in force:
@@ -28,9 +30,9 @@ use constant {
     ENDED => 'the lease has ended',
     SHORTEST => 20,   # In the kernel's ticks, a shorter one could become 0, which means without end.
     ETHER_TYPES => [map { pack 'n', $_ } 0x0800, 0x0806, 0x86dd], # IPv4, ARP, IPv6: the only ones that are filtered.
-    NETDEV => Flip::Nftables::NETDEV, INET => Flip::Nftables::INET, ARP => Flip::Nftables::ARP,
+    INET => Flip::Nftables::INET, ARP => Flip::Nftables::ARP,
 };
-use constant KINDS => (NETDEV, INET, ARP);
+use constant KINDS => (INET, ARP);
 
 # `until` has the end of the lease for each system. The caller keeps it up to date.
 sub new {
@@ -39,14 +41,11 @@ sub new {
         filter => $filter, until => $until, slot => 'a', made => 0,
         table => "$filter->{tag}_leases2", spare => "$filter->{tag}_leases", # The names take turns: see `make`.
         guarded => {4 => {}, 6 => {}}, # The system of each element.
-        hooked => {},                  # By number, the name of each interface whose packets pass the table.
     }, $class;
 }
 
-# The element of a set for this place: the number of its interface, and its address.
+# The element for this place: the number of its interface, and its address. The sets `places` keep these for the next driver.
 sub element { return pack('L', $_[0]{index}) . $_[0]{bytes} }
-
-sub index_in { return unpack 'L', $_[0] }
 
 # The addresses in these elements, without those that are in the hash. Adds them to it.
 sub addresses_in {
@@ -55,7 +54,7 @@ sub addresses_in {
 }
 
 # The kinds of tables that have sets for this version of IP.
-sub kinds_for { return $_[0] == 4 ? KINDS : (NETDEV, INET) }
+sub kinds_for { return $_[0] == 4 ? KINDS : INET }
 
 sub is_for_leases {
     my ($self, $table) = @_;
@@ -65,37 +64,39 @@ sub is_for_leases {
 # The places that a table of a former driver guards.
 sub left_in {
     my ($self, $kind, $table) = @_;
-    return if $kind != NETDEV || !$self->is_for_leases($table);
+    return if $kind != INET || !$self->is_for_leases($table);
     return map {
         my $family = $_;
         map {
             my ($index, $bytes) = unpack 'L a*';
             Flip::Place->found($family, $bytes, $family == 4 ? 32 : 128, $index, Flip::Place::name_of($index));
-        } $self->{filter}->elements(NETDEV, $table, "guarded$family");
+        } $self->{filter}->elements(INET, $table, "places$family");
     } 4, 6;
 }
 
 # The text of the tables. Neighbour discovery needs no rules: the kernel answers for an IPv6 address from that address.
 sub text {
     my ($table) = @_;
-    return table("netdev $table", 'iface_index . ',
-            [incoming => '', to4 => 'iif . ip daddr', asked4 => 'iif . arp daddr ip', to6 => 'iif . ip6 daddr'],
-            [outgoing => '', from4 => 'oif . ip saddr', says4 => 'oif . arp saddr ip', from6 => 'oif . ip6 saddr'])
-        # Before and after NAT, so that an address which only leads to a container is guarded, too.
-        . table("inet $table", '',
-            [incoming => 'type filter hook prerouting priority -300;', to4 => 'ip daddr', to6 => 'ip6 daddr'],
-            [own => 'type filter hook output priority -300;', own_to4 => 'ip daddr', own_to6 => 'ip6 daddr'],
-            [outgoing => 'type filter hook postrouting priority 300;', from4 => 'ip saddr', from6 => 'ip6 saddr'])
-        . table("arp $table", '', [outgoing => 'type filter hook output priority -300;', says4 => 'arp saddr ip']);
+    # Before and after NAT, so that an address which only leads to a container is guarded, too. Packets of other hosts pass there.
+    # `input` and `output` need no `fib`, which may not know the addresses of a VRF.
+    my ($to_here, $from_here) = map { "fib $_ type local" } qw(daddr saddr);
+    return table("inet $table",
+            [incoming => 'prerouting priority -300', $to_here, to4 => 'ip daddr', to6 => 'ip6 daddr'],
+            [own => 'output priority -300', $to_here, own_to4 => 'ip daddr', own_to6 => 'ip6 daddr'],
+            [outgoing => 'postrouting priority 300', $from_here, from4 => 'ip saddr', from6 => 'ip6 saddr'],
+            [received => 'input priority -300', '', received4 => 'ip daddr', received6 => 'ip6 daddr'],
+            [sent => 'output priority -300', '', sent4 => 'ip saddr', sent6 => 'ip6 saddr'])
+        . join('', map { "add set inet $table places$_ { type mark . ipv${_}_addr; }\n" } 4, 6)
+        . table("arp $table", [outgoing => 'output priority -300', '', says4 => 'arp saddr ip']);
 }
 
-# The text of one table. Each way is a chain: its name, its hook, and the fields that it looks up.
+# The text of one table. Each way is a chain: its name, its hook, a condition for the drop, and the fields that it looks up.
 # The name of a field ends with its version of IP.
 sub table {
-    my ($name, $interface_type, @ways) = @_;
+    my ($name, @ways) = @_;
     my ($chains, %families) = ('');
     for (@ways) {
-        my ($way, $hook, %field) = @$_;
+        my ($way, $hook, $condition, %field) = @$_;
         my $jumps = '';
         for my $each (sort keys %field) {
             my $family = substr $each, -1;
@@ -103,13 +104,13 @@ sub table {
             $jumps .= "\t\t$field{$each} \@guarded$family goto $each\n";
             $chains .= "\tchain $each {\n"
                 . join('', map { "\t\tmeta protocol \@$_ $field{$each} \@$_$family return\n" } qw(a b))
-                . "\t\tdrop\n\t}\n";
+                . "\t\t$condition drop\n\t}\n";
         }
-        $chains .= "\tchain $way {\n\t\t$hook\n$jumps\t}\n";
+        $chains .= "\tchain $way {\n\t\ttype filter hook $hook;\n$jumps\t}\n";
     }
     my $sets = join '', map { "\tset $_ { type ether_type; }\n" } qw(a b);
     for my $family (sort keys %families) {
-        my $type = "type ${interface_type}ipv${family}_addr;";
+        my $type = "type ipv${family}_addr;";
         $sets .= "\tset guarded$family { $type }\n";
         $sets .= "\tset $_$family { $type flags timeout; }\n" for qw(a b);
     }
@@ -117,24 +118,14 @@ sub table {
 }
 
 # The text that deletes the tables, whether they exist or not.
-sub deletion { return join '', map { "table $_ $_[0]\ndelete table $_ $_[0]\n" } qw(netdev inet arp) }
-
-# The text that leads the packets of these interfaces through the table. Takes their names, by number.
-sub hooks {
-    my ($table, %names) = @_;
-    return join '', map {
-        "table netdev $table {\n"
-            . "\tchain in$_ { type filter hook ingress device \"$names{$_}\" priority -300; goto incoming; }\n"
-            . "\tchain out$_ { type filter hook egress device \"$names{$_}\" priority -300; goto outgoing; }\n}\n";
-    } sort keys %names;
-}
+sub deletion { return join '', map { "table $_ $_[0]\ndelete table $_ $_[0]\n" } qw(inet arp) }
 
 # Why this host has no kernel leases, '' if it may have them. Leaves nothing behind. Only a missing or old `nft` or kernel counts.
 # A busy host must not lose the protection until the driver restarts: each `alive` tries again, and fails without a lease.
 sub why_not {
     my ($filter) = @_;
     my $table = "$filter->{tag}_try";
-    my $wrong = $filter->run(text($table) . hooks($table, 1 => 'lo') . deletion($table), Flip::Nftables::FIRST);
+    my $wrong = $filter->run(text($table) . deletion($table), Flip::Nftables::FIRST);
     return $wrong if $wrong =~ /is not here|not supported|No such file|Invalid argument|unknown chain hook|syntax error/;
     warn "ip_driver: the trial of a kernel lease failed: $wrong\n" if $wrong ne '';
     return '';
@@ -144,30 +135,47 @@ sub why_not {
 # error of the packet filter the leases from before are still in force.
 sub arm {
     my ($self, @places) = @_;
-    my (%elements, %systems_on);
+    my %elements;
     for my $family (4, 6) {
         my %system_of = (%{$self->{guarded}{$family}}, map { $_->{family} == $family ? (element($_), $_->{system}) : () } @places);
         while (my ($element, $system) = each %system_of) {
             push @{$elements{$system}{$family}}, $element;
-            $systems_on{index_in($element)}{$system} = 1;
         }
     }
     return unless %elements;
-    my ($names, $unhooked) = $self->names_of(keys %systems_on);
     # With an `alive` the agent waits longer than with a renewal.
     my $milliseconds = @places ? Flip::Nftables::PATIENCE : Flip::Nftables::HASTE;
     my $leased = $self->{made} && $self->is_intact && $self->arm_slot(\%elements, @places);
     if (!$leased) { # There is no table yet, or somebody has changed it.
-        my $wrong = $self->make($milliseconds, %$names);
+        my $wrong = $self->make($milliseconds);
         $leased = $wrong eq '' && $self->arm_slot(\%elements, @places);
         return map { $_ => 'no kernel lease: ' . ($wrong || 'the packet filter refuses it') } keys %elements if !$leased;
     }
-    %$unhooked = (%$unhooked, $self->hook($milliseconds, %$names));
-    my %wrong = map { $_ => $leased->{$_} ? '' : ENDED } keys %elements;
-    for my $index (keys %$unhooked) {
-        $wrong{$_} = "no kernel lease: $unhooked->{$index}" for keys %{$systems_on{$index}};
-    }
-    return %wrong;
+    return map { $_ => $leased->{$_} ? '' : ENDED } keys %elements;
+}
+
+# Frees these places from restored tables, whose leases nobody renews. A table with another tag may be in use by another driver,
+# so it loses only these addresses. After a failure, the next renewal tries again.
+sub clear_copies {
+    my ($self, @places) = @_;
+    my $filter = $self->{filter};
+    my $in_use = $self->{made} || grep { %$_ } values %{$self->{guarded}};
+    eval {
+        for ($filter->tables(qr/^flip_[0-9a-f]{8}_leases2?\z/)) {
+            my ($kind, $table) = @$_;
+            next if $in_use && $table eq $self->{table};
+            if ($self->{made} && $table eq $self->{spare}) {
+                $filter->transact(Flip::Nftables::delete_table($kind, $table));
+                next;
+            }
+            my %held = map { $_->{bytes} => 1 } @places;
+            for my $set ($kind == ARP ? 'guarded4' : qw(guarded4 guarded6)) {
+                my @silenced = grep { $held{$_} } $filter->elements($kind, $table, $set) or next;
+                $filter->transact(Flip::Nftables::remove($kind, $table, $set, @silenced));
+            }
+        }
+        1;
+    } or warn "ip_driver: cannot look for restored tables: $@";
 }
 
 # Whether the tables are as this driver left them. A reload of saved rules, or `nft flush table`, lets each renewal succeed, but
@@ -185,51 +193,20 @@ sub fingerprint {
     return $bytes;
 }
 
-# Returns the names of these interfaces, and an error text for each that `nft` cannot name. Both by number. The kernel ignores
-# the rules for an alternative name, and forgets those of an interface that gets another name. The table is then made anew.
-sub names_of {
-    my ($self, @indexes) = @_;
-    my $hooked = $self->{hooked};
-    my %index_of = reverse %$hooked;
-    my (%names, %wrong);
-    for my $index (@indexes) {
-        my $name = Flip::Place::name_of($index);
-        if ($name =~ /["\\*]/) {
-            $wrong{$index} = "nft cannot name the interface $name: rename it";
-        } elsif ($name ne '') {
-            $names{$index} = $name;
-            $self->{made} = 0 if ($hooked->{$index} // $name) ne $name || ($index_of{$name} // $index) != $index;
-        }
-    }
-    return (\%names, \%wrong);
-}
-
-# Makes the tables for these interfaces, in place of former ones. Returns an error text, '' for success.
+# Makes the tables, in place of former ones. Returns an error text, '' for success.
 # New tables guard nothing. So they get the spare name, and one transaction fills them and deletes the former ones.
 sub make {
-    my ($self, $milliseconds, %names) = @_;
+    my ($self, $milliseconds) = @_;
     my ($former, $table) = @$self{qw(table spare)};
     $self->{made} = 0;
-    my $wrong = $self->{filter}->run(deletion($table) . text($table) . hooks($table, %names), $milliseconds);
+    my $wrong = $self->{filter}->run(deletion($table) . text($table), $milliseconds);
     return $wrong if $wrong ne '';
     my @fill = map { into($table, 'guarded', $_, undef, {}, keys %{$self->{guarded}{$_}}) } 4, 6;
     my $error = $self->{filter}->transact(@fill, map { Flip::Nftables::delete_table($_, $former) } KINDS);
     return "error $error" if $error;
-    @$self{qw(table spare made hooked)} = ($table, $former, 1, \%names);
+    @$self{qw(table spare made)} = ($table, $former, 1);
     $self->{fingerprint} = $self->fingerprint;
     return '';
-}
-
-# Adds those of the interfaces that the table lacks. Returns an error text for each that it still lacks, by number.
-sub hook {
-    my ($self, $milliseconds, %names) = @_;
-    delete @names{keys %{$self->{hooked}}};
-    return unless %names;
-    my $wrong = $self->{filter}->run(hooks($self->{table}, %names), $milliseconds);
-    return map { $_ => $wrong } keys %names if $wrong ne '';
-    @{$self->{hooked}}{keys %names} = values %names;
-    $self->{fingerprint} = $self->fingerprint;
-    return;
 }
 
 # Returns the systems whose leases are in force, as the keys of a hash. Returns nothing if the kernel refuses.
@@ -269,7 +246,8 @@ sub arm_slot {
 sub into {
     my ($table, $set, $family, $timeout, $seen, @elements) = @_;
     my @addresses = addresses_in($seen, @elements);
-    return map { Flip::Nftables::add($_, $table, "$set$family", $timeout, $_ == NETDEV ? @elements : @addresses) } kinds_for($family);
+    return map({ Flip::Nftables::add($_, $table, "$set$family", $timeout, @addresses) } kinds_for($family)),
+        $set eq 'guarded' ? Flip::Nftables::add(INET, $table, "places$family", undef, @elements) : ();
 }
 
 # Stops guarding these places, whose addresses were removed. Deletes the tables when they guard nothing.
@@ -283,7 +261,8 @@ sub release {
             my @elements = map { element($_) } grep { $_->{family} == $family } @gone;
             my %stays = map { substr($_, 4) => 1 } keys %{$self->{guarded}{$family}}; # On another interface.
             my @addresses = addresses_in(\%stays, @elements);
-            map { Flip::Nftables::remove($_, $self->{table}, "guarded$family", $_ == NETDEV ? @elements : @addresses) } kinds_for($family);
+            Flip::Nftables::remove(INET, $self->{table}, "places$family", @elements),
+                map { Flip::Nftables::remove($_, $self->{table}, "guarded$family", @addresses) } kinds_for($family);
         } 4, 6;
         $self->{made} = 0 == $self->{filter}->transact(@requests);
     } elsif (@gone || $self->{made}) {
@@ -292,7 +271,7 @@ sub release {
             push @requests, Flip::Nftables::delete_table($_, $table) for KINDS;
         }
         $self->{filter}->transact(@requests);
-        @$self{qw(made hooked)} = (0, {});
+        $self->{made} = 0;
     }
 }
 

@@ -10,7 +10,7 @@ use Flip::Netlink;
 use constant {
     SUBSYSTEM => 10 << 8, BATCH_BEGIN => 0x10, BATCH_END => 0x11,
     NEW_TABLE => 0, GET_TABLE => 1, DELETE_TABLE => 2, GET_RULE => 7, NEW_ELEMENT => 12, GET_ELEMENT => 13, DELETE_ELEMENT => 14,
-    INET => 1, ARP => 3, NETDEV => 5, NESTED => 0x8000, DORMANT => 1,
+    INET => 1, ARP => 3, NESTED => 0x8000, DORMANT => 1,
     KEY_AT => 12,          # In an element, after the heads of three attributes.
     MOST_ELEMENTS => 1000, # A list has at most 64 KiB.
     FIRST => 3000,         # Milliseconds for the `nft` before `hello`. The agent waits 5 s for that.
@@ -58,7 +58,7 @@ sub run {
     }
     close $in;
     close $out;
-    my $given = print {$words} $text; # A pipe takes the text for 250 interfaces without a wait.
+    my $given = print {$words} $text; # A pipe takes the text without a wait.
     $given &&= close $words;
     my ($said_all, $ended) = said_until($said, $until);
     my $code = $ended ? ended_by($child, $until) : undef;
@@ -162,14 +162,15 @@ sub delete_table {
     return map { request($_, 0, $family, named(1, $table)) } NEW_TABLE, DELETE_TABLE;
 }
 
-# All tables with our tag, also those of former drivers: [family, name] each.
+# All tables with our tag, also those of former drivers: [family, name] each. A pattern selects other names.
 sub tables {
-    my ($self) = @_;
+    my ($self, $pattern) = @_;
+    $pattern //= qr/^\Q$self->{tag}\E_/;
     my @found;
-    for my $family (INET, ARP, NETDEV) {
+    for my $family (INET, ARP) {
         for my $each ($self->{kernel}->list(SUBSYSTEM | GET_TABLE, pack 'C C n', $family, 0, 0)) {
             my $name = unpack 'Z*', Flip::Netlink::attributes(substr $each->[1], 4)->{1} // '';
-            push @found, [$family, $name] if $name =~ /^\Q$self->{tag}\E_/;
+            push @found, [$family, $name] if $name =~ $pattern;
         }
     }
     return @found;

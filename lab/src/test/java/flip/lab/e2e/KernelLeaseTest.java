@@ -86,10 +86,6 @@ class KernelLeaseTest {
         fixture.awaitAnswer();
     }
 
-    /**
-     * The kernel takes rules for any name. It ignores those for an alternative one, and forgets
-     * those of an interface that is renamed.
-     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anInterfaceIsGuardedUnderAnotherName(boolean renamedMeanwhile) {
@@ -257,7 +253,10 @@ class KernelLeaseTest {
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.host()
                 .namespace()
-                .run("sh", "-ec", "table=$(nft list tables | grep -o 'netdev .*'); " + change);
+                .run(
+                        "sh",
+                        "-ec",
+                        "table=$(nft list tables | grep -o 'inet .*_leases.*'); " + change);
         fixture.awaitAnswer();
 
         long end = driver.renew("ip", LEASE);

@@ -65,7 +65,7 @@ class ManyInterfacesTest {
         acquireMany(driver);
 
         assertThat(tools.calls()).hasSize(before + 1);
-        assertThat(fixture.rules()).containsOnlyOnce("table netdev");
+        assertThat(fixture.rules()).containsOnlyOnce("table arp");
     }
 
     @Test
@@ -77,39 +77,6 @@ class ManyInterfacesTest {
         acquireMany(driver);
 
         assertThat(Files.readAllLines(sockets)).hasSize(before + 1);
-    }
-
-    @Test
-    void theLeaseOfAnAddressOnOneInterfaceDoesNotCountOnAnother() {
-        DriverSession driver = fixture.driver();
-        long unused = driver.renew("other", LONG);
-        assertThat(driver.ask("alive other %s %s".formatted(ADDRESS, another(1)))).isEqualTo("ok");
-        unused = driver.renew("ip", LONG);
-        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
-        fixture.awaitAnswer();
-
-        long end = driver.renew("ip", Duration.ofMillis(800));
-        assertThat(driver.ask("clock")).startsWith("ok ");
-        driver.signal(Netns.KILL);
-
-        fixture.assertNobodyIsServedAfter(end);
-        assertThat(announced(Host.INTERFACE)).isEqualTo("send: No buffer space available");
-        assertThat(announced("v1")).isEqualTo("sent");
-    }
-
-    /** The kernel tells the sender of a frame that it has dropped it. */
-    private String announced(String networkInterface) {
-        return fixture.host()
-                .namespace()
-                .run(
-                        "perl",
-                        "-I" + Repository.root().resolve("scripts/lib"),
-                        "-MFlip::Announcer",
-                        "-e",
-                        "print eval { Flip::Announcer->new(shift)->announce(Flip::Announcer::ipv4(shift)); 'sent' } // $@",
-                        networkInterface,
-                        ADDRESS)
-                .strip();
     }
 
     @Test
@@ -138,9 +105,9 @@ class ManyInterfacesTest {
         List<String> requests =
                 List.of(" ip %s %s".formatted(ADDRESS, GUARDED), " ip 192.168.1.1 " + another(1));
         requests.forEach(request -> assertThat(driver.ask("alive" + request)).isEqualTo("ok"));
-        String table = fixture.rules().replaceAll("(?s).*table netdev (\\S+).*", "$1");
+        String table = fixture.rules().replaceAll("(?s).*table arp (\\S+).*", "$1");
 
-        fixture.host().namespace().run("nft", "flush", "set", "netdev", table, "guarded4");
+        fixture.host().namespace().run("nft", "flush", "set", "arp", table, "guarded4");
         requests.forEach(request -> assertThat(driver.ask("down" + request)).isEqualTo("ok"));
 
         assertThat(driver.ask("clock")).startsWith("ok ");
@@ -160,9 +127,7 @@ class ManyInterfacesTest {
         fixture.host().namespace().ip("link", "delete", "v1");
         assertThat(driver.ask("alive other 192.168.1.1 " + another(1))).isEqualTo("ok");
 
-        assertThat(fixture.rules())
-                .containsOnlyOnce("hook ingress device \"v1\"")
-                .containsOnlyOnce("hook ingress device \"eth0\"");
+        assertThat(fixture.rules()).containsPattern("set guarded4 [^}]*192.168.1.1");
         fixture.awaitAnswer();
     }
 }

@@ -42,7 +42,7 @@ class NoKernelLeaseTest {
     }
 
     @Test
-    void aKernelWithoutTheEgressHookHoldsAddressesWithout() {
+    void aKernelThatRefusesTheRulesHoldsAddressesWithout() {
         assertHoldsWithout(
                 "*Flip::Nftables::run = sub {",
                 "    return 'nft failed: Error: Could not process rule: Operation not supported';",

@@ -56,7 +56,7 @@ class SystemdTest {
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.run("systemctl start flip");
         awaitAddresses("10.0.1.1", "fd00::1", "10.0.2.1");
-        assertThat(host.run("nft list tables")).contains("netdev");
+        assertThat(host.run("nft list tables")).contains("_leases");
         assertThat(host.run("cat /proc/" + AGENT + "/maps")).contains("/var/cache/flip/flip-");
         assertThat(doctor()).contains("flip.service runs `flip release`").doesNotContain("sandbox");
 
@@ -76,7 +76,7 @@ class SystemdTest {
         host.run("systemctl stop flip");
         assertThat(host.run("systemctl show --value -p Result flip")).isEqualTo("success");
         assertThat(host.run("ip -o address")).doesNotContain("10.0.1.", "10.0.2.", "fd00::1");
-        assertThat(host.run("nft list tables")).doesNotContain("netdev");
+        assertThat(host.run("nft list tables")).doesNotContain("_leases");
         assertThat(host.run("cat /proc/sys/net/ipv4/conf/eth0/promote_secondaries")).isEqualTo("1");
         assertThat(host.run("cat /run/flip.log")).doesNotContainPattern(SandboxTest.REFUSAL);
     }

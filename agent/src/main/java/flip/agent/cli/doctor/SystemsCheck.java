@@ -28,10 +28,10 @@ final class SystemsCheck {
                     "unshare",
                     "--net",
                     "nft",
-                    "add table netdev flip_doctor {"
+                    "add table inet flip_doctor {"
                             + " set leased { type ipv4_addr; flags timeout; };"
-                            + " chain leave { type filter hook egress device lo priority 0;"
-                            + " ip saddr @leased accept; }; };"
+                            + " chain leave { type filter hook postrouting priority 0;"
+                            + " ip saddr @leased fib saddr type local accept; }; };"
                             + " add table arp flip_doctor {"
                             + " chain leave { type filter hook output priority 0; }; }");
 
