@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +50,9 @@ final class Acquirer {
 
     /** Missing groups that wait only for a free run. */
     private final TreeMap<DataGroupName, PlacedGroup> ready = new TreeMap<>();
+
+    /** Held data that somebody removed from this host. */
+    private final Set<DatumName> removed = new TreeSet<>();
 
     Acquirer(
             ServerId self,
@@ -134,6 +139,38 @@ final class Acquirer {
         }
         // All systems, because any of them may have made room for another configuration.
         desiredState.plan().systemNames().forEach(system -> startReady(system, terms));
+    }
+
+    void requestRepair(DatumName name) {
+        removed.add(name);
+    }
+
+    /**
+     * Runs {@code alive} again for removed data. No {@code down} comes first, because that would
+     * end the connections of clients. Without a lease, and in a pause, the data are released
+     * instead.
+     */
+    void repair(Moment now, MembershipSnapshot snapshot, boolean living) {
+        for (DatumName name : removed) {
+            holdings.find(name)
+                    .filter(it -> it.state() == HoldingState.ALIVE)
+                    .ifPresent(it -> repair(now, snapshot, living, it));
+        }
+        removed.removeIf(name -> holdings.state(name) != HoldingState.ALIVE);
+    }
+
+    private void repair(Moment now, MembershipSnapshot snapshot, boolean living, Holding holding) {
+        ConfiguredDatum datum = holding.configuredDatum();
+        if (!living || !snapshot.isLeased(now) || desiredState.isPaused()) {
+            holdings.release(now, holding);
+        } else if (snapshot.mayHold(now, self)
+                && !desiredState.isPlanMissing()
+                && desiredState.isGivenHere(datum.name())
+                && !holdings.isNamesakeBeingReleased(datum.name())
+                && runs.isRoomFor(Verb.ALIVE, datum.spec())) {
+            long run = runs.start(Verb.ALIVE, datum, false, now, snapshot, actions);
+            holdings.startRepair(holding, run, snapshot.leaseUntil());
+        }
     }
 
     /** Starts the ready groups of a system, in order, as long as runs are free. */

@@ -28,11 +28,11 @@ public sealed interface Event {
     /** Reports have come, in this order. The node checks what to do next only once for all. */
     record Reported(ImmutableList<Report> reports) implements Event {}
 
-    /**
-     * A datum may be gone from this server: its driver ended, released it, or says that somebody
-     * took it away.
-     */
+    /** A datum may be gone from this server: its driver ended, or released it. */
     record Lost(String system, String datum, String reason) implements Report {}
+
+    /** Somebody else removed a held datum from this host. */
+    record Removed(String system, String datum) implements Report {}
 
     /** A datum is on this host, and may belong to another server. Somebody else put it here. */
     record Found(String system, String datum) implements Report {}

@@ -54,6 +54,11 @@ final class Holding {
     /** Set if the release became urgent after its run had started. */
     private boolean urgentSinceStart;
 
+    /**
+     * Whether the datum was held before the last {@code alive}. Then any failure needs a release.
+     */
+    private boolean repairing;
+
     private int aliveFailures;
     private int downFailures;
     private String lastFailure = "";
@@ -146,6 +151,18 @@ final class Holding {
         }
         variants.clear();
         variants.add(configuredDatum);
+        repairing = false;
+        state = HoldingState.ACQUIRING;
+        leasedUntil = leaseUntil;
+        started(run);
+    }
+
+    /** Notes the start of another {@code alive} for a held datum. */
+    void startRepair(long run, Moment leaseUntil) {
+        if (state != HoldingState.ALIVE) {
+            throw new AssertionError("repair of " + name() + " while it is " + state);
+        }
+        repairing = true;
         state = HoldingState.ACQUIRING;
         leasedUntil = leaseUntil;
         started(run);
@@ -234,7 +251,7 @@ final class Holding {
     }
 
     private RunResult aliveEnded(Moment now, RunOutcome runOutcome) {
-        if (runOutcome instanceof RunOutcome.NotStarted) {
+        if (runOutcome instanceof RunOutcome.NotStarted && !repairing) {
             return nothingAcquired(runOutcome);
         }
         if (state != HoldingState.ACQUIRING) {

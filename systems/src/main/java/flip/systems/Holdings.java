@@ -109,6 +109,13 @@ final class Holdings {
         count(holding);
     }
 
+    /** Notes the start of another {@code alive} for a held datum. */
+    void startRepair(Holding holding, long run, Moment leaseUntil) {
+        uncount(holding);
+        holding.startRepair(run, leaseUntil);
+        count(holding);
+    }
+
     /** Makes the release of a datum due. */
     void release(Moment now, Holding holding) {
         uncount(holding);

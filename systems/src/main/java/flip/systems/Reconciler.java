@@ -174,6 +174,8 @@ final class Reconciler {
     void reported(Moment now, Event event) {
         if (event instanceof Event.Lost lost) {
             results.lost(now, new DatumName(lost.system(), lost.datum()), lost.reason());
+        } else if (event instanceof Event.Removed removed) {
+            results.removed(new DatumName(removed.system(), removed.datum()));
         } else if (event instanceof Event.Failed failed) {
             results.failed(now, new DatumName(failed.system(), failed.datum()), failed.reason());
         } else if (event instanceof Event.Validated validated && rollbacks.validated(validated)) {
@@ -296,6 +298,7 @@ final class Reconciler {
         } else if (!trigger.wasLeased() && snapshot.isLeased(now)) {
             pendingGroups.restartWaiting(now);
         }
+        acquirer.repair(now, snapshot, isLiving(snapshot));
         releaser.start(now, snapshot, releasingAll);
         if (all) {
             fences.update(now, desiredState.plan(), snapshot);

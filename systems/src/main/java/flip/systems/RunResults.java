@@ -125,6 +125,15 @@ final class RunResults {
         }
     }
 
+    /** Has a datum put back that somebody removed. */
+    void removed(DatumName name) {
+        if (holdings.state(name) == HoldingState.ALIVE) {
+            publish(new Notice.Warned(name + " is lost: somebody else removed it"));
+            acquirer.requestRepair(name);
+            trigger.ended(name);
+        }
+    }
+
     /** Releases a datum that may be gone. The plan decides whether it is acquired again. */
     void lost(Moment now, DatumName name, String reason) {
         holdings.find(name)

@@ -30,6 +30,42 @@ class LostDatumTest {
         return stage.reconcile();
     }
 
+    private static List<String> removes(ReconcilerFixture stage, String datum) {
+        stage.reconciler.reported(stage.now(), new Event.Removed("ip", datum));
+        return stage.reconcile();
+    }
+
+    @Test
+    void aRemovedDatumIsPutBackWithoutARelease() {
+        for (ClusterSpec spec : List.of(CATALOG, clusterSpec(SERVERS, SCRIPTS))) {
+            ReconcilerFixture stage = holding(spec);
+
+            assertThat(removes(stage, "2")).isEmpty();
+            assertThat(removes(stage, "1")).containsExactly("alive 1");
+            assertThat(stage.acquires("1")).isEmpty();
+            assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
+        }
+    }
+
+    @Test
+    void withoutALeaseARemovedDatumIsReleased() {
+        ReconcilerFixture stage = holding(CATALOG);
+        stage.leasedUntil(at(0));
+
+        assertThat(removes(stage, "1")).containsExactly("down 1");
+    }
+
+    @Test
+    void aRepairThatCannotStartEndsInARelease() {
+        ReconcilerFixture stage = holding(CATALOG);
+        removes(stage, "1");
+
+        stage.reconciler.runEnded(
+                stage.now(), stage.lastRun.id(), new RunOutcome.NotStarted("no driver"));
+
+        assertThat(stage.reconcile()).contains("down 1");
+    }
+
     @Test
     void aRunNamesTheDriver() {
         ReconcilerFixture stage = holding(CATALOG);

@@ -299,9 +299,7 @@ public final class AddressWatch implements AutoCloseable {
             } else if (message instanceof DriverMessage.Gone gone) {
                 // That is no loss if it is being released.
                 if (watched.containsKey(name(gone.system(), gone.datum()))) {
-                    node.accept(
-                            new Event.Lost(
-                                    gone.system(), gone.datum(), "somebody else removed it"));
+                    node.accept(new Event.Removed(gone.system(), gone.datum()));
                 }
             } else if (message instanceof DriverMessage.Lease) {
                 isLeaseAsked = true;

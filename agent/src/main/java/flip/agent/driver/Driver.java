@@ -210,6 +210,10 @@ final class Driver implements ResidentProgram {
                     DriverMessage.shown(job.how()));
             return true;
         }
+        if (message instanceof DriverMessage.Lost lost) {
+            node.accept(new Event.Removed(lost.system(), lost.datum()));
+            return true;
+        }
         if (message instanceof DriverMessage.Failed failed) {
             node.accept(
                     new Event.Failed(

@@ -54,8 +54,7 @@ final class DriverHoldings {
                             + DriverMessage.shown(unreleased.reason()));
             // The other data of the system were released, or follow in messages of their own.
             systemLost(unreleased.system());
-        } else if (driverMessage instanceof DriverMessage.Lost lost) {
-            lost(new DatumName(lost.system(), lost.datum()), "somebody else removed it");
+
         } else {
             return false;
         }

@@ -161,7 +161,7 @@ public final class RunningNode implements AutoCloseable {
                         .collect(ImmutableSet.toImmutableSet());
         for (DatumName name : Sets.intersection(before, gone)) {
             removedNanos.put(name, System.nanoTime());
-            node.submit(new Event.Lost(name.system(), name.datum(), "it is not on this host"));
+            node.submit(new Event.Removed(name.system(), name.datum()));
         }
         removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
     }

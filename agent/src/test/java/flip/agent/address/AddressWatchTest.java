@@ -128,8 +128,7 @@ class AddressWatchTest {
         fake.watch.watch("my ip", "10.0.0.6", CONFIG);
 
         await().atMost(TIMEOUT).until(() -> !fake.told.isEmpty());
-        assertThat(fake.told)
-                .containsExactly(new Event.Lost("my ip", "10.0.0.6", "somebody else removed it"));
+        assertThat(fake.told).containsExactly(new Event.Removed("my ip", "10.0.0.6"));
     }
 
     @Test

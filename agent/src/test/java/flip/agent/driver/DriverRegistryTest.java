@@ -242,7 +242,7 @@ class DriverRegistryTest {
     }
 
     @Test
-    void aDatumIsLostWhenItIsRemovedOrItsLeaseEnds() {
+    void aDatumIsLostWhenItsLeaseEnds() {
         fake.lease("job", LONG);
         fake.lease("two", LONG);
         fake.alive("ip", "removed");
@@ -253,7 +253,6 @@ class DriverRegistryTest {
 
         assertThat(fake.lost)
                 .containsExactly(
-                        "ip removed: somebody else removed it",
                         "job stuck: its lease has ended, and it was not given back: it is busy",
                         "two 1: its lease has ended, and it was given back",
                         "two late: its lease has ended, and it was given back");

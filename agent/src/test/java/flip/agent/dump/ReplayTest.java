@@ -226,6 +226,7 @@ class ReplayTest {
                         new Event.RunEnded(9, new RunOutcome.Unleased(Duration.ZERO, text)),
                         new Event.RunEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
                         new Event.Lost("a system", "", text),
+                        new Event.Removed("a system", text),
                         new Event.Validated(3, ImmutableSortedSet.of("ip")),
                         new Event.Found("a system", text),
                         new Event.Failed("a system", "", text),

@@ -232,14 +232,11 @@ class DriverAdapterTest {
     @Test
     void aLostDatumIsReportedToTheNode() {
         DriverAdapter driverAdapter = driving("freeze");
+        fake.drivers.setListener(events::add);
         runs(driverAdapter, Verb.ALIVE, "removed");
 
         await().atMost(FakeDriver.TIMEOUT)
-                .until(
-                        () ->
-                                events.contains(
-                                        new Event.Lost(
-                                                "ip", "removed", "somebody else removed it")));
+                .until(() -> events.contains(new Event.Removed("ip", "removed")));
     }
 
     @Test
