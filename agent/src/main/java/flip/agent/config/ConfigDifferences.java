@@ -11,7 +11,6 @@ import flip.agent.config.json.SourcePosition;
 import flip.systems.catalog.Document;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,20 +47,9 @@ public final class ConfigDifferences {
         return (now.containsKey(path) ? "+ " : "- ") + path + (value.isEmpty() ? "" : ": " + value);
     }
 
-    /**
-     * Paths that have changed since {@code base}, and that the file would change back.
-     *
-     * @param base text from which the file was made
-     */
-    public static List<String> reverted(String base, String inForce, String file) {
-        Map<String, String> old = values(base);
-        Map<String, String> wanted = values(file);
-        return differing(old, values(inForce)).stream()
-                .filter(
-                        path ->
-                                !path.equals(VERSION)
-                                        && Objects.equals(old.get(path), wanted.get(path)))
-                .toList();
+    /** Each value by its path, except for the version. */
+    public static Map<String, String> settings(String text) {
+        return Maps.filterKeys(values(text), path -> !path.equals(VERSION));
     }
 
     /** The first items, and the number of the others. */

@@ -1,7 +1,5 @@
 package flip.agent.control;
 
-import com.google.common.collect.Comparators;
-import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.CommandException;
 import flip.agent.config.ConfigDifferences;
@@ -10,13 +8,14 @@ import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.systems.ConfigFilePolicy;
+import flip.systems.ConstraintTimers;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Document;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -36,7 +35,7 @@ public final class ConfigReconciler implements AutoCloseable {
     /** Pause while something cannot be done yet. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-    /** Longest pause while the file is behind, or an order will end. The clock may be set. */
+    /** Longest pause while the file is behind. */
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger("flip.orders");
@@ -190,17 +189,24 @@ public final class ConfigReconciler implements AutoCloseable {
         if (!read.mayWait()) {
             ownFile.read(file); // Its time of change may be the same as before.
         }
-        if (version <= agreed.fileVersion()) {
-            takeOld(read, agreed);
+        ConfigFilePolicy.Decision decision = ownFile.decide(file, agreed);
+        if (decision instanceof ConfigFilePolicy.Stale stale) {
+            refuse(
+                    "is stale, and is refused: it would take back later changes of "
+                            + ConfigDifferences.sentence(stale.reverted())
+                            + ". Run `flip config --save`, and edit again. If you mean it, run `flip apply --yes "
+                            + ownFile.path()
+                            + "`");
+            return true;
+        }
+        if (!(decision instanceof ConfigFilePolicy.Propose)) {
+            takeOld(read, agreed, decision);
             return true;
         }
         Optional<String> why =
-                ownFile.whyStale(file, agreed)
-                        .or(
-                                () ->
-                                        cluster.whyNot(agreed.clusterSpec()).isEmpty()
-                                                ? validator.validate(agreed, file)
-                                                : host.whyNotOffered(agreed.clusterSpec(), file));
+                cluster.whyNot(agreed.clusterSpec()).isEmpty()
+                        ? validator.validate(agreed, file)
+                        : host.whyNotOffered(agreed.clusterSpec(), file);
         if (why.isPresent()) {
             refuse(why.get());
             return true;
@@ -235,11 +241,11 @@ public final class ConfigReconciler implements AutoCloseable {
         return true;
     }
 
-    private void takeOld(Read read, Agreed agreed) {
+    private void takeOld(Read read, Agreed agreed, ConfigFilePolicy.Decision decision) {
         if (read.mayWait()) {
             return; // A server may start with an old file.
         }
-        if (LocalConfigFile.isSame(read.file(), agreed)) {
+        if (decision instanceof ConfigFilePolicy.Unchanged) {
             cluster.fileRead(read.file());
             log.info("{} has no change of the cluster's configuration", ownFile.path());
         } else {
@@ -257,24 +263,20 @@ public final class ConfigReconciler implements AutoCloseable {
 
     /** Ends the orders whose time is over. Returns the pause until the next look for that. */
     private Optional<Duration> endOrders(Agreed agreed) {
-        // The servers take turns, a second apart. The first one usually does it.
-        long turn =
-                agreed.view().serverStates().keySet().stream()
-                        .filter(it -> agreed.view().isUp(it) && it.compareTo(host.self()) < 0)
-                        .count();
-        Map<Constraint, Duration> left =
-                Maps.transformValues(
-                        constraintTimers.left(
-                                agreed.clusterSpec().revision().constraints(),
-                                System.currentTimeMillis(),
-                                System.nanoTime()),
-                        it -> it.plusSeconds(turn));
-        List<Constraint> over = List.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
-        if (over.isEmpty()) {
-            return left.values().stream()
-                    .min(Duration::compareTo)
-                    .map(it -> Comparators.min(PERIOD, it.plusMillis(1)));
-        }
+        Optional<ConstraintTimers.Due> due =
+                constraintTimers.check(
+                        host.self(),
+                        agreed.view(),
+                        agreed.clusterSpec().revision().constraints(),
+                        System.currentTimeMillis(),
+                        System.nanoTime());
+        due.map(ConstraintTimers.Due::expired)
+                .filter(it -> !it.isEmpty())
+                .ifPresent(it -> proposeRemoval(agreed, it));
+        return due.map(ConstraintTimers.Due::nextCheck);
+    }
+
+    private void proposeRemoval(Agreed agreed, List<Constraint> over) {
         String summary =
                 "the time is over for: "
                         + ConfigDifferences.sentence(
@@ -289,7 +291,6 @@ public final class ConfigReconciler implements AutoCloseable {
         } catch (CommandException e) {
             log.debug("an order is ended later: {}", e.getMessage());
         }
-        return Optional.of(Duration.ofSeconds(1));
     }
 
     /** Ends the work. A write to data_dir that is under way gets a moment to finish. */

@@ -9,24 +9,22 @@ import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ConfigVersion;
+import flip.systems.ConfigFilePolicy;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * This server's configuration file, and the last configuration in force that it agreed with. A file
- * that was edited from an old copy must not take back what others have changed since.
- */
+/** This server's configuration file, and the last configuration in force that it agreed with. */
 final class LocalConfigFile {
     private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
     private final Path path;
     private final Settings started;
     private final SideFile note;
+    private final ConfigFilePolicy policy;
 
     /** The file as it was read last, and its time of change then. */
     private Optional<ClusterSpec> latest;
@@ -44,6 +42,7 @@ final class LocalConfigFile {
         this.started = started;
         note = new SideFile(started.dataDir().resolve("agreed.json"));
         latest = started.specOfFile();
+        policy = new ConfigFilePolicy(ConfigDifferences::settings, latest);
         changedMillis = path.toFile().lastModified();
     }
 
@@ -70,17 +69,12 @@ final class LocalConfigFile {
         ConfigVersion inForce = agreed.clusterSpec().configuration().file();
         if (!comparedWith.equals(Optional.of(inForce))) {
             comparedWith = Optional.of(inForce);
-            agrees = latest.filter(it -> isSame(it, agreed)).isPresent();
+            agrees = latest.filter(it -> policy.isSame(it, agreed.clusterSpec())).isPresent();
             if (agrees) {
                 remember(Document.filePart(agreed.text()));
             }
         }
         return agrees;
-    }
-
-    static boolean isSame(ClusterSpec file, Agreed agreed) {
-        return file.configuration().file().equals(agreed.clusterSpec().configuration().file())
-                || ConfigDifferences.lines(agreed.text(), file.configuration().text()).isEmpty();
     }
 
     void remember(String text) {
@@ -96,7 +90,7 @@ final class LocalConfigFile {
         }
     }
 
-    private Optional<String> base() {
+    Optional<String> base() {
         try {
             return base.isPresent() ? base : note.read();
         } catch (DataDirException e) {
@@ -105,26 +99,7 @@ final class LocalConfigFile {
         }
     }
 
-    /** Reason why a file is stale, to follow its path; empty if it is not. */
-    Optional<String> whyStale(ClusterSpec file, Agreed agreed) {
-        // Without a note, a file that was not newer at the start counts. Any other may only add.
-        String from =
-                base().or(
-                                () ->
-                                        started.specOfFile()
-                                                .map(ClusterSpec::configuration)
-                                                .filter(it -> it.version() <= agreed.fileVersion())
-                                                .map(it -> it.text()))
-                        .orElse("{}");
-        List<String> reverted =
-                ConfigDifferences.reverted(from, agreed.text(), file.configuration().text());
-        return reverted.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "is stale, and is refused: it would take back later changes of "
-                                + ConfigDifferences.sentence(reverted)
-                                + ". Run `flip config --save`, and edit again. If you mean it, run `flip apply --yes "
-                                + path
-                                + "`");
+    ConfigFilePolicy.Decision decide(ClusterSpec file, Agreed agreed) {
+        return policy.decide(file, agreed.clusterSpec(), base());
     }
 }

@@ -1,5 +1,6 @@
 package flip.agent.control;
 
+import flip.agent.config.ConfigDifferences;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -11,7 +12,7 @@ public final class SideFiles {
     public static void read(Path dataDir) {
         InstantCluster cluster = new InstantCluster(dataDir);
         LocalConfigFile file = new LocalConfigFile(dataDir.resolve("flip.json"), cluster.settings);
-        file.whyStale(cluster.settings.clusterSpec(), cluster.now());
+        file.base().ifPresent(ConfigDifferences::settings);
         try {
             cluster.keys.load();
             cluster.keys.ring();

@@ -8,6 +8,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -28,6 +29,7 @@ import java.util.function.Predicate;
  *   <li>Every datum that some server may have is alive: on exactly one server if sharded, on all if
  *       replicated.
  *   <li>Nobody has yet to release anything.
+ *   <li>Every constraint with {@code --for} has expired.
  *   <li>Whoever is excluded from a group is up, and another server has it.
  * </ul>
  */
@@ -53,6 +55,12 @@ public final class NoLoss {
             return Optional.of("no cluster is formed");
         }
         View view = highest.get();
+        for (Constraint constraint :
+                truth.document(view.configVersion()).revision().constraints()) {
+            if (constraint.note().untilMillis() != 0) {
+                return Optional.of("not expired: " + constraint);
+            }
+        }
         for (ServerId server : truth.servers()) {
             Optional<String> lacks =
                     connected.contains(server) && isNamed(server, view)

@@ -153,7 +153,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
         longestBinding = longestBinding.compareTo(span) > 0 ? longestBinding : span;
         changed.systems().forEach(system -> systems.put(system.name(), system));
-        proposer.reload(host, SimConfigCodec.write(changed));
+        proposer.apply(host, SimConfigCodec.write(changed));
     }
 
     SimConfigProposer proposer() {
@@ -210,6 +210,11 @@ final class Cluster implements GroundTruth, SimEnvironment {
                 random,
                 now,
                 rules);
+    }
+
+    @Override
+    public void revised(SimHost host) {
+        proposer.revised(host);
     }
 
     @Override

@@ -7,6 +7,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,9 @@ import java.util.random.RandomGenerator;
 final class RandomCommands {
     /** One in this many orders changes the voters. */
     private static final int VOTER_SHARE = 4;
+
+    /** Longest {@code --for} of a constraint. */
+    static final Duration MAX_LIFETIME = Duration.ofSeconds(10);
 
     private final Cluster cluster;
     private final ImmutableList<Server> all;
@@ -51,8 +55,11 @@ final class RandomCommands {
         SystemSpec system = any(cluster.simConfig().systems());
         String server = any(system.servers()).value();
         String group = any(system.groups()).name();
-        Constraint.Metadata note =
-                new Constraint.Metadata("operator", cluster.elapsed().toMillis(), 0, "");
+        // Some operators' clocks are a day ahead.
+        long atMillis = cluster.elapsed().plusDays(random.nextInt(4) == 0 ? 1 : 0).toMillis();
+        boolean expires = kind != Constraint.Kind.FAILBACK && random.nextBoolean();
+        long untilMillis = expires ? atMillis + 1 + random.nextLong(MAX_LIFETIME.toMillis()) : 0;
+        Constraint.Metadata note = new Constraint.Metadata("operator", atMillis, untilMillis, "");
         return draft.add(
                 switch (kind) {
                     case DRAIN -> new Constraint(kind, server, "", "", note);

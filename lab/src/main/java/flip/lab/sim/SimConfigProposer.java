@@ -3,17 +3,18 @@ package flip.lab.sim;
 import flip.lab.check.Checks;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
+import flip.systems.ConfigFilePolicy;
+import flip.systems.ConstraintTimers;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.DocumentDraft;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** Proposes files and orders to a node, as a real agent does. */
+/** Proposes files and orders to a node, when the core or an operator says so. */
 final class SimConfigProposer {
     /** Pause between two tries to propose a file. */
     private static final long PERIOD_NANOS = 250_000_000;
@@ -22,10 +23,26 @@ final class SimConfigProposer {
     private final SimConfigCodec reader;
     private final Checks checks;
 
-    /** Servers whose file may be newer than the document in force. */
-    private final Set<ServerId> following = new TreeSet<>();
+    private final Map<ServerId, AgentState> agents = new TreeMap<>();
 
-    private final Map<ServerId, String> startedWith = new TreeMap<>();
+    /** File that its operator applies by force if it is refused as stale. */
+    private String intended = "";
+
+    /** Memory of one process. */
+    private static final class AgentState {
+        final String startedWith;
+        final ConfigFilePolicy policy;
+        final ConstraintTimers timers = new ConstraintTimers();
+        boolean isFilePending = true;
+
+        /** Number of the latest timer. Earlier ones do nothing. */
+        int timer;
+
+        AgentState(String startedWith, ClusterSpec file) {
+            this.startedWith = startedWith;
+            policy = new ConfigFilePolicy(SimConfigCodec::settings, Optional.of(file));
+        }
+    }
 
     SimConfigProposer(Simulation simulation, SimConfigCodec reader, Checks checks) {
         this.simulation = simulation;
@@ -77,52 +94,99 @@ final class SimConfigProposer {
         host.deliver(new Event.Propose(base.version(), text));
     }
 
+    /** An operator reloads a file, and runs {@code flip apply} if that is refused as stale. */
+    void apply(SimHost host, String file) {
+        intended = file;
+        reload(host, file);
+    }
+
     /** An operator installs another file, and has it read. */
     void reload(SimHost host, String file) {
         host.file(file);
         host.deliver(new Event.ConfigRead(reader.first(file).configuration().text()));
-        if (following.add(host.id())) {
+        if (host.isRunning()) {
+            agent(host).isFilePending = true;
             reconcile(host);
         }
     }
 
     /** A process begins on that host. */
     void started(SimHost host) {
-        startedWith.put(host.id(), host.file());
-        followFile(host);
+        agents.put(host.id(), new AgentState(host.file(), reader.read(host.file())));
+        reconcileAfter(host, PERIOD_NANOS);
     }
 
     /** Restarts a process that is in no cluster, if it began with another file. */
     void restartIfWaiting(SimHost host) {
         if (host.status().filter(it -> !it.view().isFormed()).isPresent()
-                && !host.file().equals(startedWith.get(host.id()))) {
+                && !host.file().equals(agent(host).startedWith)) {
             host.crash();
             host.start();
         }
     }
 
-    /** Proposes the file of that host, until it or a newer one is in force. */
-    private void followFile(SimHost host) {
-        if (following.add(host.id())) {
-            simulation.after(PERIOD_NANOS, () -> reconcile(host));
-        }
+    /** Another document has come into force on that host. */
+    void revised(SimHost host) {
+        reconcileAfter(host, 0);
+    }
+
+    private AgentState agent(SimHost host) {
+        return Objects.requireNonNull(agents.get(host.id()));
+    }
+
+    private void reconcileAfter(SimHost host, long nanos) {
+        AgentState agent = agent(host);
+        int timer = ++agent.timer;
+        simulation.after(
+                nanos,
+                () -> {
+                    if (host.isRunning() && agent.equals(agent(host)) && timer == agent.timer) {
+                        reconcile(host);
+                    }
+                });
     }
 
     private void reconcile(SimHost host) {
-        following.remove(host.id());
-        if (!host.isRunning()) {
+        Optional<ClusterSpec> found = inForce(host);
+        if (found.isEmpty() || host.isPaused()) {
+            reconcileAfter(host, PERIOD_NANOS);
             return;
         }
-        if (hasNewerFile(host)) {
-            propose(host, draft -> draft.configure(reader.read(host.file())));
-            followFile(host);
-        } else if (inForce(host).isEmpty()) {
-            followFile(host);
-        }
+        AgentState agent = agent(host);
+        ClusterSpec inForce = found.get();
+        Optional<ConstraintTimers.Due> due =
+                agent.timers.check(
+                        host.id(),
+                        host.status().orElseThrow().view(),
+                        inForce.revision().constraints(),
+                        simulation.nowNanos() / 1_000_000,
+                        host.now().nanos());
+        due.ifPresent(it -> reconcileAfter(host, it.nextCheck().toNanos()));
+        followFile(host, inForce);
+        due.map(ConstraintTimers.Due::expired)
+                .filter(it -> !it.isEmpty())
+                .ifPresent(expired -> propose(host, draft -> draft.removeIf(expired::contains)));
     }
 
-    private boolean hasNewerFile(SimHost host) {
-        long own = reader.read(host.file()).configuration().version();
-        return inForce(host).filter(it -> it.configuration().file().version() < own).isPresent();
+    /** A proposal that fails is repeated: by the agent, or by another reload of the operator. */
+    private void followFile(SimHost host, ClusterSpec inForce) {
+        AgentState agent = agent(host);
+        ClusterSpec file = reader.read(host.file());
+        if (agent.policy.isSame(file, inForce)) {
+            host.fileBase(host.file());
+        }
+        if (!agent.isFilePending) {
+            return;
+        }
+        ConfigFilePolicy.Decision decision = agent.policy.decide(file, inForce, host.fileBase());
+        simulation.trace().log(simulation.nowNanos(), host.id(), () -> "its file: " + decision);
+        agent.isFilePending =
+                decision instanceof ConfigFilePolicy.Propose
+                        || (decision instanceof ConfigFilePolicy.Stale
+                                && host.file().equals(intended));
+        if (agent.isFilePending) {
+            reconcileAfter(host, PERIOD_NANOS);
+            propose(host, draft -> draft.configure(file));
+        }
     }
 }

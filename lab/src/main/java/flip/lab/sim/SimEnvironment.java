@@ -18,6 +18,9 @@ interface SimEnvironment {
     /** Creates the node of a new process on that host. */
     Core process(SimHost host, ClusterSpecReader reading, Moment now, RandomGenerator random);
 
+    /** Another document has come into force on that host. */
+    void revised(SimHost host);
+
     /** Hands a message to the network. */
     void send(ServerId from, ServerId to, Message message);
 

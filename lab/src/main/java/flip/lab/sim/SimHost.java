@@ -45,6 +45,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     private Optional<Core> core = Optional.empty();
     private String file;
+
+    /** Last text in force that the file agreed with. The disk keeps it. */
+    private Optional<String> fileBase = Optional.empty();
+
     private boolean paused;
     private Sleep sleep = Sleep.SUSPENDED;
     private int life;
@@ -163,6 +167,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     void loseDisk() {
         log("loses its disk");
         disk.wipe();
+        fileBase = Optional.empty();
         simWorld.forgetDisk();
     }
 
@@ -291,6 +296,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         }
         if (!mine.plan().view().configVersion().equals(planned)) {
             health.use(mine.plan());
+            simEnvironment.revised(this);
         }
         simWorld.takeNewRevision().ifPresent(this::validateSoon);
         simWorld.takeEnding()
@@ -343,6 +349,19 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     String file() {
         return file;
+    }
+
+    Optional<String> fileBase() {
+        return fileBase;
+    }
+
+    void fileBase(String text) {
+        fileBase = Optional.of(text);
+    }
+
+    /** Time on the clock of the process. */
+    Moment now() {
+        return time.now();
     }
 
     SimHealthChecks health() {

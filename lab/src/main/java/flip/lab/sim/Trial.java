@@ -166,7 +166,15 @@ final class Trial {
         return ConvergenceDeadline.of(cluster.simConfig(), cluster.longestBinding(), letIn, left)
                 .plus(ConvergenceDeadline.untilTriedAgain(failing))
                 .plus(recovery)
+                .plus(longestExpiry())
                 .plus(longestProposal());
+    }
+
+    /** Life of a constraint with {@code --for}, and a turn of a second for each server. */
+    private Duration longestExpiry() {
+        return happened(Fault.ORDERS)
+                ? RandomCommands.MAX_LIFETIME.plusSeconds(cluster.hosts().size())
+                : Duration.ZERO;
     }
 
     private boolean happened(Fault fault) {

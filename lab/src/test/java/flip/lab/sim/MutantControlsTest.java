@@ -203,6 +203,14 @@ class MutantControlsTest {
                         1),
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
+                        "a constraint that expires only by the time of day",
+                        Mutant.of(
+                                "flip.systems.ConstraintTimers",
+                                "length.minusNanos(knownNanos)",
+                                "length"),
+                        () -> SMALL.always(Fault.ORDERS).only(CRASH),
+                        1),
+                of(
                         "a plan that does not compare the fitness of servers",
                         Mutant.of("flip.membership.protocol.Fitness", "rank < other.rank", "false"),
                         () -> SMALL.always(Fault.UNFIT),

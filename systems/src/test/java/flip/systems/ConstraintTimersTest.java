@@ -1,4 +1,4 @@
-package flip.agent.control;
+package flip.systems;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,63 @@
+package flip.lab.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.membership.Rules;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import org.junit.jupiter.api.Test;
+
+/** Changes that no command asks for. */
+class SimConfigProposerTest {
+    private final SimFixture stage = SimFixture.with(config(1, "x"), Rules.ALL);
+    private final SimConfigProposer proposer = stage.cluster().proposer();
+
+    private static SimConfig config(long version, String... data) {
+        SimConfig it = SimFixture.simConfig(3, 3, Swarm.TIMINGS.get(0), data);
+        return SimConfig.of(version, it.timing(), it.servers(), it.systems());
+    }
+
+    private ClusterSpec inForce() {
+        return proposer.inForce(stage.host("c")).orElseThrow();
+    }
+
+    private long versionAfterReload(String host, SimConfig file) {
+        proposer.reload(stage.host(host), SimConfigCodec.write(file));
+        stage.run(5_000);
+        return inForce().configuration().file().version();
+    }
+
+    @Test
+    void aStaleFileTakesNothingBackNotEvenAfterARestart() {
+        assertThat(versionAfterReload("a", config(2, "x", "y"))).isEqualTo(2);
+
+        assertThat(versionAfterReload("b", config(3, "x", "z"))).isEqualTo(2);
+        stage.host("b").crash();
+        stage.host("b").start();
+        stage.run(10_000);
+
+        assertThat(inForce().configuration().file().version()).isEqualTo(2);
+        assertThat(versionAfterReload("b", config(3, "x", "y", "z"))).isEqualTo(3);
+    }
+
+    @Test
+    void aConstraintExpiresOnTimeAlthoughItsServerHasCrashed() {
+        long now = stage.cluster().elapsed().toMillis();
+        Constraint drain =
+                new Constraint(
+                        Constraint.Kind.DRAIN,
+                        "b",
+                        "",
+                        "",
+                        new Constraint.Metadata("operator", now, now + 10_000, ""));
+        proposer.propose(stage.host("a"), draft -> draft.add(drain));
+        stage.run(1_000);
+
+        stage.host("a").crash();
+
+        stage.run(8_900);
+        assertThat(inForce().revision().constraints()).containsExactly(drain);
+        stage.run(1_500);
+        assertThat(inForce().revision().constraints()).isEmpty();
+    }
+}
