@@ -61,8 +61,8 @@ public sealed interface Event {
     /** A held datum does not work: its job has ended, or its check has failed. */
     record Failed(String system, String datum, String reason) implements Report {}
 
-    /** One of {@link Node#dueFences} has succeeded. */
-    record Fenced(Fence fence) implements Event {}
+    /** A try of one of {@link Node#dueFences} has ended. */
+    record FenceEnded(Fence fence, boolean succeeded) implements Event {}
 
     /** This host knows neighbours or clients that the other servers should know, too. */
     record ContactsFound(String text) implements Event {}

@@ -27,21 +27,30 @@ final class Fences {
     /** End of the wait for each open fence. The wait begins with a lease. */
     private final Map<Fence, Moment> open = new LinkedHashMap<>();
 
+    /** End of the last try of each fence that has failed. */
+    private final Map<Fence, Moment> failedAt = new LinkedHashMap<>();
+
     private final Set<Fence> ended = new LinkedHashSet<>();
     private final List<Fence> due = new ArrayList<>();
     private final List<Fence> reported = new ArrayList<>();
+    private Moment nextRetryAt = Moment.FOREVER;
 
     Fences(ServerId self, List<Action> actions) {
         this.self = self;
         this.actions = actions;
     }
 
-    void succeeded(Fence fence) {
-        ended.add(fence);
+    void tryEnded(Moment now, Event.FenceEnded end) {
+        if (end.succeeded()) {
+            ended.add(end.fence());
+        } else {
+            failedAt.put(end.fence(), now);
+        }
     }
 
     void update(Moment now, Plan plan, MembershipSnapshot snapshot) {
         due.clear();
+        nextRetryAt = Moment.FOREVER;
         if (plan.revision().isPaused()) {
             open.clear(); // The waits begin again after the pause.
             return;
@@ -57,6 +66,7 @@ final class Fences {
             }
         }
         ended.retainAll(all);
+        failedAt.keySet().retainAll(all);
         open.keySet().retainAll(all);
         open.keySet().removeAll(ended);
     }
@@ -87,7 +97,13 @@ final class Fences {
         if (first && ended.contains(fence)) {
             reported.add(fence);
         } else if (first && leased) {
-            due.add(fence);
+            Moment failed = failedAt.get(fence);
+            Moment retryAt = failed == null ? now : failed.plus(spec.retryDelay());
+            if (retryAt.isAfter(now)) {
+                nextRetryAt = Moment.earlier(nextRetryAt, retryAt);
+            } else {
+                due.add(fence);
+            }
         }
     }
 
@@ -128,6 +144,6 @@ final class Fences {
     }
 
     Moment wakeAt() {
-        return open.values().stream().reduce(Moment.FOREVER, Moment::earlier);
+        return open.values().stream().reduce(nextRetryAt, Moment::earlier);
     }
 }

@@ -400,7 +400,10 @@ public final class Node {
         return reconciler.healthProblems();
     }
 
-    /** Fences that this server must run until {@link Event.Fenced}. */
+    /**
+     * Fences that this server must run now. {@link Event.FenceEnded} takes a fence off this list
+     * until its next try. A try whose fence leaves the list must be killed.
+     */
     public List<Fence> dueFences() {
         return reconciler.fences().due();
     }

@@ -188,8 +188,8 @@ final class Reconciler {
         } else if (event instanceof Event.Probed probed
                 && wantedExclusions.fitness(probed.system()).health().probed(probed)) {
             trigger.change();
-        } else if (event instanceof Event.Fenced fenced) {
-            fences.succeeded(fenced.fence());
+        } else if (event instanceof Event.FenceEnded end) {
+            fences.tryEnded(now, end);
             trigger.change();
         }
     }

@@ -166,10 +166,23 @@ class FitnessTest {
         crash("a");
         assertThat(all.table()).isEmpty();
         assertThat(all.testNode("c").node().dueFences()).isEmpty();
-        tell("b", new Event.Fenced(all.testNode("b").node().dueFences().get(0)));
+        tell("b", new Event.FenceEnded(all.testNode("b").node().dueFences().get(0), true));
 
         assertThat(all.table()).containsExactly("x b", "y c");
         assertThat(all.testNode("b").node().dueFences()).isEmpty();
+    }
+
+    @Test
+    void aFailedFenceIsTriedAgainAfterTheRetryDelay() {
+        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE));
+        crash("a");
+        NodeCluster.TestNode first = all.testNode("b");
+
+        first.step(new Event.FenceEnded(first.node().dueFences().get(0), false));
+
+        assertThat(all.until(() -> !first.node().dueFences().isEmpty()))
+                .isEqualTo(clusterSpec.systems().values().asList().get(0).retryDelay());
+        assertThat(all.table()).isEmpty();
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class Hooks {
     /** Data from the end of {@code alive} to the end of {@code down}. */
     private final Set<DatumName> held = new TreeSet<>();
 
-    /** Fences that run, or pause after a run. */
+    /** Fences that run, or whose result is on its way to the node. */
     private final Map<Fence, Future<?>> fencing = new HashMap<>();
 
     private Optional<Plan> told = Optional.empty();
@@ -140,12 +140,10 @@ public final class Hooks {
                         spec.timeout());
         node.then(
                 run,
-                outcome -> {
-                    if (outcome instanceof RunOutcome.Succeeded) {
-                        node.submit(new Event.Fenced(fence));
-                    }
-                    node.schedule(spec.retryDelay(), () -> fencing.remove(fence, run));
-                });
+                outcome ->
+                        node.submit(
+                                new Event.FenceEnded(
+                                        fence, outcome instanceof RunOutcome.Succeeded)));
         return run;
     }
 }

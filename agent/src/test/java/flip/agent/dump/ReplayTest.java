@@ -234,7 +234,8 @@ class ReplayTest {
                         new Event.ContactsFound(text),
                         new Event.Probed(text, -7, Optional.of(text)),
                         new Event.Probed(text, 7, Optional.empty()),
-                        new Event.Fenced(new Fence(text, new ServerId("b"), new Incarnation(1, 2))),
+                        new Event.FenceEnded(
+                                new Fence(text, new ServerId("b"), new Incarnation(1, 2)), true),
                         new Event.Checked(text, Fitness.UNFIT, "no carrier"),
                         new Event.Checked(text, Fitness.FIT, ""),
                         new Event.Contested("a system", "a datum", text),

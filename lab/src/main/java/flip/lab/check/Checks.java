@@ -1,6 +1,7 @@
 package flip.lab.check;
 
 import flip.membership.Notice;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
@@ -43,6 +44,7 @@ public final class Checks {
                         new LeaseIsOver(truth),
                         new NoRevival(),
                         new FitComesFirst(truth),
+                        new FenceComesFirst(truth),
                         orders,
                         new LeaseOutweighsRivals(truth));
     }
@@ -106,6 +108,11 @@ public final class Checks {
     /** The reason why that server could not release its data has been over for the guard. */
     public void exemptionsEnd(ServerId server) {
         each(invariant -> invariant.exemptionsEnd(server));
+    }
+
+    /** A run of the fence program has succeeded. */
+    public void fenced(Fence fence) {
+        each(invariant -> invariant.fenced(fence));
     }
 
     private void each(Consumer<Invariant> ask) {

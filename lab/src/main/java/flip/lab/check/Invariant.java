@@ -1,6 +1,7 @@
 package flip.lab.check;
 
 import flip.membership.Notice;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
@@ -46,4 +47,7 @@ public interface Invariant {
 
     /** The reason why that server could not release its data has been over for the guard. */
     default void exemptionsEnd(ServerId server) {}
+
+    /** A run of the fence program has succeeded. */
+    default void fenced(Fence fence) {}
 }

@@ -94,6 +94,11 @@ final class Chaos {
         double slow = has(Fault.SLOW_SCRIPT) ? 0.2 * random.nextDouble() : 0;
         ScriptBehavior scriptBehavior =
                 ScriptBehavior.good(cluster.guard().toNanos()).withFaults(failing, hanging, slow);
+        if (has(Fault.FENCE)) {
+            for (SimHost host : cluster.hosts()) {
+                host.fences().faults(random.nextInt(3) / 2.0, random.nextDouble());
+            }
+        }
         boolean late1 = has(Fault.LATE_TIMERS);
         boolean slowly = has(Fault.SLOW_DRIVER);
         for (SimHost host : cluster.hosts()) {
@@ -406,6 +411,7 @@ final class Chaos {
             host.disk().latency(Math.min(2_000_000, cluster.guard().toNanos() / 20));
             host.disk().stallEnds();
             host.health().recoverAll();
+            host.fences().faults(0, 0);
             host.resume();
         }
     }

@@ -10,6 +10,7 @@ import flip.lab.check.LeaseEnd;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
 import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Server;
@@ -253,6 +254,16 @@ final class Cluster implements GroundTruth, SimEnvironment {
                     RESTART_NANOS + simulation.random("restart").nextLong(RESTART_NANOS),
                     () -> startUnlessOff(host));
         }
+    }
+
+    @Override
+    public void fenced(Fence fence) {
+        SimHost target = host(fence.server());
+        if (target.isRunning() && servesLeavers) {
+            simulation.after(RESTART_NANOS, () -> startUnlessOff(target));
+        }
+        target.crash();
+        checks.fenced(fence);
     }
 
     /** Starts the process of a host, unless that is turned off. */

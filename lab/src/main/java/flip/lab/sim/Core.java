@@ -1,10 +1,12 @@
 package flip.lab.sim;
 
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Moment;
 import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.World;
 import flip.systems.placement.Plan;
+import java.util.List;
 
 /** Node, as the simulator sees it. */
 interface Core {
@@ -26,4 +28,7 @@ interface Core {
 
     /** Plan that is in force. */
     Plan plan();
+
+    /** Fences that must run now. */
+    List<Fence> dueFences();
 }

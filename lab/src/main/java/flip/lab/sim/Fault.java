@@ -74,7 +74,9 @@ public enum Fault {
     /** The systems have health checks. These fail on a host for a while, and so do held data. */
     UNFIT,
     /** Two operators give orders at the same time. They also add and remove voters. */
-    ORDERS;
+    ORDERS,
+    /** The systems have a fence. It may fail, or take long. */
+    FENCE;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {
@@ -87,6 +89,7 @@ public enum Fault {
                     SCRIPT_HANG,
                     SLOW_SCRIPT,
                     LATE_TIMERS,
+                    FENCE,
                     SLOW_DRIVER ->
                     false;
             default -> true;

@@ -1,6 +1,7 @@
 package flip.lab.sim;
 
 import flip.membership.Rules;
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -11,6 +12,7 @@ import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.placement.Plan;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -52,5 +54,10 @@ final class RealCore implements Core {
     @Override
     public Plan plan() {
         return node.plan();
+    }
+
+    @Override
+    public List<Fence> dueFences() {
+        return node.dueFences();
     }
 }

@@ -87,6 +87,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                         it.supervision().releasesWhenAllFail(),
                         it.supervision().failback().toMillis());
             }
+            if (it.supervision().fence().isPresent()) {
+                line(text, "fence", it.supervision().fenceTimeout().toMillis());
+            }
             for (DataGroup group : it.groups()) {
                 line(
                         text,
@@ -166,6 +169,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                                                 SimConfigs.health(
                                                         Boolean.parseBoolean(words.get(1)),
                                                         millis(words, 2))));
+                case "fence" ->
+                        systems.computeIfPresent(
+                                system, (name, it) -> SimConfigs.withFence(it, millis(words, 1)));
                 case "group" ->
                         systems.computeIfPresent(system, (name, it) -> with(it, group(words)));
                 default -> throw new IllegalArgumentException("no such line: " + line);

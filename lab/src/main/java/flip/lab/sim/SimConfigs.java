@@ -103,4 +103,34 @@ final class SimConfigs {
                 riseAndFall,
                 failure);
     }
+
+    /** Gives each system a fence. Some time out during the faults, and some never do. */
+    static SimConfig withFences(SimConfig it, RandomGenerator random) {
+        ImmutableList.Builder<SystemSpec> systems = ImmutableList.builder();
+        for (SystemSpec spec : it.systems()) {
+            systems.add(
+                    withFence(
+                            spec,
+                            random.nextBoolean()
+                                    ? it.timing().longestBinding().multipliedBy(2)
+                                    : Duration.ofDays(1)));
+        }
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
+    }
+
+    static SystemSpec withFence(SystemSpec spec, Duration timeout) {
+        Supervision it = spec.supervision();
+        return spec.with(
+                new Supervision(
+                        it.health(),
+                        it.releasesWhenAllFail(),
+                        it.failback(),
+                        it.check(),
+                        it.checkInterval(),
+                        it.run(),
+                        it.restart(),
+                        it.change(),
+                        new Program(ImmutableList.of("reset")),
+                        timeout));
+    }
 }

@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import flip.membership.protocol.Fence;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -35,4 +36,7 @@ interface SimEnvironment {
 
     /** The process has ended by itself. */
     void ended(SimHost host, NodeExit nodeExit);
+
+    /** A fence has succeeded: its target loses power for a moment. */
+    void fenced(Fence fence);
 }

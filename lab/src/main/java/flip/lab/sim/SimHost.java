@@ -42,6 +42,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private final SimWorld simWorld;
 
     private final SimHealthChecks health;
+    private final SimFences fences;
 
     private Optional<Core> core = Optional.empty();
     private String file;
@@ -73,6 +74,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         clock = new Clock(0, random);
         time = new ProcessClock(simulation, clock);
         health = new SimHealthChecks(this, simulation);
+        fences = new SimFences(this, simulation, simEnvironment);
         processor = new Processor(simulation);
         disk = new Disk(simulation, simulation.random("disk " + id), this);
         tick = new Tick(simulation, random, () -> processor.run(this::ticked));
@@ -150,6 +152,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         core = Optional.empty();
         simWorld.end();
         health.stop();
+        fences.stop();
         paused = false;
         if (clock.isAsleep()) {
             clock.wake(simulation.nowNanos());
@@ -293,6 +296,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         leases.shows(time.whenNanos(mine.leaseUntil()), simulation.nowNanos());
         if (core.isPresent()) {
             drivers.stepped(event, time.onHost(mine.leaseUntil()));
+            fences.stepped(mine);
         }
         if (!mine.plan().view().configVersion().equals(planned)) {
             health.use(mine.plan());
@@ -366,6 +370,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     SimHealthChecks health() {
         return health;
+    }
+
+    SimFences fences() {
+        return fences;
     }
 
     Disk disk() {

@@ -124,7 +124,7 @@ public record Swarm(
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
         double share = 0.15 + 0.55 * random.nextDouble();
         for (Fault fault : Fault.values()) {
-            if (!LATER.contains(fault) && fault != Fault.ORDERS) {
+            if (!LATER.contains(fault) && fault != Fault.ORDERS && fault != Fault.FENCE) {
                 draw(fault, share, random, faults);
             }
         }
@@ -136,7 +136,14 @@ public record Swarm(
         SimConfig checked =
                 faults.contains(Fault.UNFIT) ? SimConfigs.withHealth(simConfig, random) : simConfig;
         draw(Fault.ORDERS, share, random, faults);
-        return new Scenario(checked, Sets.immutableEnumSet(faults), pace, spans, early, rounds);
+        draw(Fault.FENCE, share, random, faults);
+        return new Scenario(
+                faults.contains(Fault.FENCE) ? SimConfigs.withFences(checked, random) : checked,
+                Sets.immutableEnumSet(faults),
+                pace,
+                spans,
+                early,
+                rounds);
     }
 
     private void draw(Fault fault, double share, RandomGenerator random, EnumSet<Fault> faults) {

@@ -211,6 +211,11 @@ class MutantControlsTest {
                         () -> SMALL.always(Fault.ORDERS).only(CRASH),
                         1),
                 of(
+                        "a fence that failed counts as done",
+                        Mutant.of("flip.systems.Fences", "if (end.succeeded())", "if (true)"),
+                        () -> SMALL.always(Fault.FENCE, CRASH).only(ISOLATION),
+                        1),
+                of(
                         "a plan that does not compare the fitness of servers",
                         Mutant.of("flip.membership.protocol.Fitness", "rank < other.rank", "false"),
                         () -> SMALL.always(Fault.UNFIT),
