@@ -11,7 +11,9 @@ import com.google.common.collect.Sets;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.WatchedAddresses.Watched;
 import flip.agent.os.Interfaces;
+import flip.agent.os.IpAddress;
 import flip.agent.os.ShellQuoting;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
@@ -20,8 +22,8 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -34,16 +36,20 @@ final class LocalNetwork {
     /** Main name of each interface of the configuration that this host has. */
     private final ImmutableMap<String, String> mainNames;
 
-    /** Interface over which the other servers reach this one; empty if that is not known. */
-    private final Optional<String> own;
+    /** Interfaces over which the other servers reach this one; empty if that is not known. */
+    private final List<String> own;
 
     private LocalNetwork(
             ImmutableSet<Watched> configured,
             ImmutableSetMultimap<String, InetAddress> addresses,
-            InetAddress own) {
+            List<InetAddress> own) {
         this.configured = configured;
         this.addresses = addresses;
-        this.own = addresses.inverse().get(own).stream().findFirst();
+        this.own =
+                own.stream()
+                        .flatMap(it -> addresses.inverse().get(it).stream().limit(1))
+                        .distinct()
+                        .toList();
         ImmutableMap.Builder<String, String> names = ImmutableMap.builder();
         configured.stream()
                 .map(Watched::place)
@@ -66,7 +72,17 @@ final class LocalNetwork {
                 each.inetAddresses().forEach(it -> here.put(each.getName(), plain(it)));
             }
         }
-        return new LocalNetwork(configured, here.build(), own);
+        List<InetAddress> paths =
+                clusterSpec
+                        .configuration()
+                        .roster()
+                        .find(self)
+                        .filter(Server::isMultihomed)
+                        .stream()
+                        .flatMap(server -> server.hosts().stream())
+                        .map(host -> IpAddress.parse(host).orElseThrow().inetAddress())
+                        .toList();
+        return new LocalNetwork(configured, here.build(), paths.isEmpty() ? List.of(own) : paths);
     }
 
     /** The address without the scope, as in %eth0, that Java appends. */
@@ -144,7 +160,7 @@ final class LocalNetwork {
      * fro.
      */
     private boolean isCutOff() {
-        return own.filter(it -> !Interfaces.hasCarrier(it)).isPresent();
+        return !own.isEmpty() && own.stream().noneMatch(Interfaces::hasCarrier);
     }
 
     /** Sentences about addresses that are here, and do not work as they should. */
@@ -167,9 +183,10 @@ final class LocalNetwork {
                 problems.add(mute(each));
             }
         }
-        own.filter(it -> isCutOff())
+        own.stream()
+                .filter(it -> isCutOff())
                 .map("the other servers are not reached: no carrier on interface %s"::formatted)
-                .ifPresent(problems::add);
+                .forEach(problems::add);
         return problems.build();
     }
 

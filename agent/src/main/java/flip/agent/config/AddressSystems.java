@@ -91,12 +91,14 @@ final class AddressSystems {
     void check() {
         // An agent would remove its server's own address at the start, and lose its network.
         for (Json.Member server : root.object("servers").members()) {
-            server.value()
-                    .as(Json.ObjectNode.class)
-                    .flatMap(keys -> keys.find("ip"))
-                    .flatMap(Json::scalar)
-                    .flatMap(IpAddress::parse)
-                    .ifPresent(
+            server.value().as(Json.ObjectNode.class).flatMap(keys -> keys.find("ip")).stream()
+                    .flatMap(
+                            ip ->
+                                    ip instanceof Json.ArrayNode list
+                                            ? list.items().stream()
+                                            : Stream.of(ip))
+                    .flatMap(ip -> ip.scalar().flatMap(IpAddress::parse).stream())
+                    .forEach(
                             ip ->
                                     uses.put(
                                             ip.inetAddress(),

@@ -1,5 +1,6 @@
 package flip.agent.config;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import com.google.gson.Gson;
@@ -54,17 +55,29 @@ public final class ConfigEdit {
     /**
      * Adds a server.
      *
-     * @param address host, with or without a port
+     * @param address host, with or without a port; or several, with commas between them
      */
     public ConfigEdit addServer(String id, String address, List<String> systems, boolean votes) {
         if (servers().has(id)) {
             throw new IllegalArgumentException("there is a server " + id + " already");
         }
         followMajority();
-        HostAndPort at = hostAndPort(address);
+        List<HostAndPort> all =
+                Splitter.on(',').splitToStream(address).map(ConfigEdit::hostAndPort).toList();
+        List<String> hosts = all.stream().map(HostAndPort::getHost).toList();
+        List<Integer> ports =
+                all.stream()
+                        .filter(HostAndPort::hasPort)
+                        .map(HostAndPort::getPort)
+                        .distinct()
+                        .toList();
+        if (ports.size() > 1) {
+            throw new IllegalArgumentException(
+                    address + " has several ports: a server uses one port on all its addresses");
+        }
         JsonObject server = new JsonObject();
-        server.addProperty("ip", at.getHost());
-        server.addProperty("port", at.getPortOrDefault(commonPort()));
+        server.add("ip", GSON.toJsonTree(hosts.size() == 1 ? hosts.get(0) : hosts));
+        server.addProperty("port", ports.isEmpty() ? commonPort() : ports.get(0));
         if (!systems.isEmpty()) {
             server.add("systems", GSON.toJsonTree(systems));
         }

@@ -254,7 +254,7 @@ public final class ConfigurationFile {
                 dataDir,
                 own.scriptsDirs(),
                 own.pluginsDir(),
-                own.bind().orElse(here.host()),
+                own.bind().map(ImmutableList::of).orElse(here.hosts()),
                 socket,
                 DocumentDraft.first(clusterSpec),
                 safety.problems(clusterSpec.configuration().roster().servers(), own.bind()),

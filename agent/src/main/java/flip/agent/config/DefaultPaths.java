@@ -11,6 +11,7 @@ import flip.systems.catalog.ClusterSpec;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -41,13 +42,16 @@ public final class DefaultPaths {
      */
     static boolean isAlone(ClusterSpec clusterSpec, ServerId self) {
         Roster roster = clusterSpec.configuration().roster();
-        Optional<String> host =
-                roster.find(self).map(server -> HostSyntax.canonical(server.host()));
+        List<String> own =
+                roster.find(self).stream()
+                        .flatMap(server -> server.hosts().stream())
+                        .map(HostSyntax::canonical)
+                        .toList();
         return roster.servers().stream()
-                        .map(server -> HostSyntax.canonical(server.host()))
-                        .filter(other -> other.equals(host.orElse("")))
-                        .count()
-                < 2;
+                .filter(server -> !server.id().equals(self))
+                .flatMap(server -> server.hosts().stream())
+                .map(HostSyntax::canonical)
+                .noneMatch(own::contains);
     }
 
     static Path dataDir(Path folder, ServerId self, boolean alone) {

@@ -37,7 +37,9 @@ public final class HostRequirements {
                 new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
         List<ServerId> here =
                 settings.clusterSpec().configuration().roster().servers().stream()
-                        .filter(server -> HostAddress.isOfThisHost(server.host()))
+                        .filter(
+                                server ->
+                                        server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
                         .map(Server::id)
                         .toList();
         Optional<Json.ObjectNode> systems =

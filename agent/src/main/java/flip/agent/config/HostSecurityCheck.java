@@ -111,7 +111,9 @@ final class HostSecurityCheck {
     }
 
     static boolean isTrial(List<Server> servers, Optional<String> bind) {
-        return servers.stream().map(Server::host).allMatch(HostSecurityCheck::isLoopback)
+        return servers.stream()
+                        .flatMap(server -> server.hosts().stream())
+                        .allMatch(HostSecurityCheck::isLoopback)
                 && bind.stream().allMatch(HostSecurityCheck::isLoopback);
     }
 

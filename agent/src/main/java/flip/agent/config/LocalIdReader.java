@@ -57,7 +57,11 @@ final class LocalIdReader {
     /** The only server whose address an interface of this host has. No host name is looked up. */
     private static Optional<ServerId> byAddress(Collection<Server> servers) {
         List<Server> here =
-                servers.stream().filter(server -> HostAddress.isOfThisHost(server.host())).toList();
+                servers.stream()
+                        .filter(
+                                server ->
+                                        server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
+                        .toList();
         return here.size() == 1 ? Optional.of(here.get(0).id()) : Optional.empty();
     }
 

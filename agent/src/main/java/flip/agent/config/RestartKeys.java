@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Server;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -21,8 +22,11 @@ public final class RestartKeys {
         keys.put("programs", settings -> settings.scriptsDirs().programs());
         keys.put("plugins_dir", Settings::pluginsDir);
         keys.put("admin.socket", Settings::adminSocket);
-        boolean moved = !server(running).host().equals(server(read).host());
-        keys.put(moved ? server + "ip" : "bind", Settings::bindHost);
+        boolean moved = !server(running).hosts().equals(server(read).hosts());
+        // An agent opens further addresses while it runs.
+        if (!moved || Collections.disjoint(running.bindHosts(), read.bindHosts())) {
+            keys.put(moved ? server + "ip" : "bind", Settings::bindHosts);
+        }
         keys.put(server + "port", settings -> server(settings).port());
         return keys.entrySet().stream()
                 .filter(key -> !key.getValue().apply(running).equals(key.getValue().apply(read)))

@@ -9,9 +9,15 @@ import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.os.HostSyntax;
+import flip.agent.os.IpAddress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,6 +34,9 @@ final class ServersReader {
     private static final long ANY_PORT = 1;
 
     private static final long MAX_WEIGHT = 1000;
+
+    /** Most addresses of a server. Each datagram is sent to all of them. */
+    private static final int MAX_ADDRESSES = 4;
 
     private final JsonFields file;
     private final Problems problems;
@@ -93,6 +102,29 @@ final class ServersReader {
         fields.require("ip", "Write the address or name at which the others reach this server.");
         fields.require(
                 "port", "Write its UDP and TCP port, 1 to 65535. flip's usual port is 2200.");
+        ImmutableList<String> hosts = hosts(fields);
+        Optional<Long> port = fields.whole("port", 1, 65535);
+        if (port.isPresent()) {
+            hosts.forEach(host -> checkOnlyOne(id, host, port.get(), fields.place("port")));
+        }
+        Server server =
+                new Server(
+                        id,
+                        hosts.isEmpty() ? ImmutableList.of("") : hosts,
+                        port.orElse(ANY_PORT).intValue(),
+                        fields.whole("priority", 0, Server.LAST - 1L)
+                                .orElse((long) Server.LAST)
+                                .intValue(),
+                        fields.flag("voter").orElse(true));
+        int weight = fields.whole("weight", 1, MAX_WEIGHT).orElse(1L).intValue();
+        return new ServerEntry(server, weight, systems(fields), overrides(fields));
+    }
+
+    /** Reads {@code ip}. The result is empty only after an error. */
+    private ImmutableList<String> hosts(JsonFields fields) {
+        if (fields.object().find("ip").filter(Json.ArrayNode.class::isInstance).isPresent()) {
+            return addresses(fields);
+        }
         Optional<String> ip = fields.text("ip", "Write an address, such as \"192.168.0.11\".");
         Optional<String> fault = ip.flatMap(HostSyntax::fault);
         if (fault.isPresent()) {
@@ -101,21 +133,40 @@ final class ServersReader {
                     "ip " + ProblemText.quoted(ip.orElse("")) + " " + fault.get(),
                     "Write an IPv4 or IPv6 address, or a host name.");
         }
-        Optional<Long> port = fields.whole("port", 1, 65535);
-        if (ip.isPresent() && port.isPresent()) {
-            checkOnlyOne(id, ip.get(), port.get(), fields.place("port"));
+        return ip.map(ImmutableList::of).orElse(ImmutableList.of());
+    }
+
+    /** Reads a list of addresses. It takes no names, because a look-up may need the lost path. */
+    private ImmutableList<String> addresses(JsonFields fields) {
+        String remedy = "Write one address for each network: [\"10.0.0.1\", \"10.1.0.1\"].";
+        List<Json> items = fields.items("ip", remedy);
+        if (items.isEmpty() || items.size() > MAX_ADDRESSES) {
+            fields.refuse(
+                    "ip",
+                    "a server has 1 to " + MAX_ADDRESSES + " addresses, not " + items.size(),
+                    remedy);
         }
-        Server server =
-                new Server(
-                        id,
-                        ip.orElse(""),
-                        port.orElse(ANY_PORT).intValue(),
-                        fields.whole("priority", 0, Server.LAST - 1L)
-                                .orElse((long) Server.LAST)
-                                .intValue(),
-                        fields.flag("voter").orElse(true));
-        int weight = fields.whole("weight", 1, MAX_WEIGHT).orElse(1L).intValue();
-        return new ServerEntry(server, weight, systems(fields), overrides(fields));
+        Map<InetAddress, String> addresses = new LinkedHashMap<>();
+        for (Json item : items) {
+            String text = item.scalar().orElse("");
+            Optional<IpAddress> address =
+                    IpAddress.parse(text)
+                            .filter(it -> it.zone().isEmpty() && HostSyntax.fault(text).isEmpty());
+            if (address.isEmpty()) {
+                problems.error(
+                        item.position(),
+                        "a list in ip takes only addresses without a zone, not "
+                                + item.scalar().map(ProblemText::quoted).orElse(item.kind()),
+                        remedy);
+            } else if (addresses.putIfAbsent(address.get().inetAddress(), text) != null) {
+                problems.error(item.position(), "ip " + text + " is listed twice", remedy);
+            }
+        }
+        if (addresses.keySet().stream().map(Inet4Address.class::isInstance).distinct().count()
+                > 1) {
+            fields.refuse("ip", "ip mixes IPv4 and IPv6", "Use one version on all networks.");
+        }
+        return ImmutableList.copyOf(addresses.values());
     }
 
     private void checkOnlyOne(ServerId id, String ip, long port, SourcePosition position) {

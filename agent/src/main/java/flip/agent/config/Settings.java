@@ -20,7 +20,7 @@ import org.slf4j.event.Level;
  * @param dataDir folder of the persistent state
  * @param scriptsDirs folders of the scripts
  * @param pluginsDir folder of the plugins; it may be missing
- * @param bindHost address on which to listen, or a name of this host
+ * @param bindHosts addresses on which to listen, or a name of this host
  * @param adminSocket path of the management socket
  * @param clusterSpec the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
@@ -35,7 +35,7 @@ public record Settings(
         Path dataDir,
         ScriptsDirs scriptsDirs,
         Path pluginsDir,
-        String bindHost,
+        ImmutableList<String> bindHosts,
         Path adminSocket,
         ClusterSpec clusterSpec,
         ImmutableList<Problem> warnings,
@@ -46,6 +46,17 @@ public record Settings(
      * socket is created may be longer.
      */
     public static final int MAX_SOCKET_BYTES = 100;
+
+    /**
+     * The first of {@code bindHosts} that this host has now, or else the first. One path is enough
+     * for a start.
+     */
+    public String bindHost() {
+        return bindHosts.stream()
+                .filter(HostAddress::isOfThisHost)
+                .findFirst()
+                .orElse(bindHosts.get(0));
+    }
 
     /** The cluster's part of the file; empty if the file is refused. */
     public Optional<ClusterSpec> specOfFile() {
@@ -60,6 +71,6 @@ public record Settings(
     /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */
     public boolean isTrial() {
         return HostSecurityCheck.isTrial(
-                clusterSpec.configuration().roster().servers(), Optional.of(bindHost));
+                clusterSpec.configuration().roster().servers(), Optional.of(bindHosts.get(0)));
     }
 }

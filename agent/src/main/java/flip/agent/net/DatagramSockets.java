@@ -1,5 +1,6 @@
 package flip.agent.net;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
@@ -16,9 +17,12 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -75,11 +79,13 @@ final class DatagramSockets {
     private final DatagramChannel shared;
     private final Map<InetSocketAddress, DatagramChannel> ofServers = new HashMap<>();
 
-    /** Address by which the other servers know this one. Until it is known, that of {@code at}. */
-    private InetAddress source;
+    /** Further shared sockets, one on each address by which the other servers know this one. */
+    private final Map<InetAddress, DatagramChannel> ofSources = new LinkedHashMap<>();
 
-    /** The shared socket, or a second one like it on {@code source}. */
-    private DatagramChannel ofSource;
+    private List<InetAddress> ownAddresses = List.of();
+
+    /** Own address for each address of a server. */
+    private Map<InetSocketAddress, InetAddress> sources = Map.of();
 
     /** Longer than any datagram of flip, so that an oversized one is noticed. */
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(Sealer.MAX_DATAGRAM_BYTES + 1);
@@ -121,46 +127,66 @@ final class DatagramSockets {
         } catch (IOException | UnsupportedOperationException e) {
             throw PortBindException.of("udp", at, e);
         }
-        source = at.getAddress();
-        ofSource = shared;
+
         listen(shared);
     }
 
     /**
-     * Sends from this address, although the port is open on all. The kernel might choose another
-     * one, even one from a forged router advertisement. The other servers would take those packets
-     * for a stranger's, and a flood could crowd them out.
+     * Listens on these addresses, and sends from them, even if the port is open on all. The kernel
+     * might choose another one, even one from a forged router advertisement. The other servers
+     * would take those packets for a stranger's, and a flood could crowd them out.
+     *
+     * @param newSources own address for each address of a server
+     * @return whether all addresses are open
      */
-    void sendFrom(InetAddress own) {
-        if (!shared.isOpen() || own.equals(source)) {
-            return;
+    boolean useAddresses(List<InetAddress> own, Map<InetSocketAddress, InetAddress> newSources) {
+        if (!shared.isOpen()) {
+            return false;
         }
-        InetAddress next = ListenAddress.source(at.getAddress(), own);
-        if (next.equals(source)) {
+        Map<InetSocketAddress, InetAddress> before =
+                Maps.toMap(ofServers.keySet(), this::sourceFor);
+        ownAddresses = own;
+        sources = newSources;
+        for (InetAddress former : List.copyOf(ofSources.keySet())) {
+            if (!own.contains(former)) {
+                close(Objects.requireNonNull(ofSources.remove(former)));
+            }
+        }
+        own.stream().filter(address -> !isOpenOn(address)).forEach(this::openShared);
+        keepOnly(
+                Sets.filter(
+                        before.keySet(), server -> sourceFor(server).equals(before.get(server))));
+        return own.stream().allMatch(this::isOpenOn);
+    }
+
+    boolean isOpenOn(InetAddress address) {
+        return address.equals(at.getAddress()) || ofSources.containsKey(address);
+    }
+
+    private void openShared(InetAddress address) {
+        boolean listensOnAll = at.getAddress().isAnyLocalAddress();
+        if (listensOnAll && !ListenAddress.source(at.getAddress(), address).equals(address)) {
             return;
         }
         try {
-            DatagramChannel socket = next.equals(at.getAddress()) ? shared : openShared(next);
-            if (ofSource != shared) {
-                close(ofSource);
-            }
-            source = next;
-            ofSource = socket;
-            keepOnly(Set.of());
-        } catch (IOException e) {
-            // An IPv6 address may be too new. The caller tries again later.
-            log.debug("cannot send from {}: {}", next, e.toString());
+            // Unless this agent has the port there already, nobody else may have it.
+            DatagramChannel opened =
+                    open(
+                            socket ->
+                                    socket.setOption(
+                                                    StandardSocketOptions.SO_REUSEPORT,
+                                                    listensOnAll)
+                                            .bind(new InetSocketAddress(address, at.getPort()))
+                                            .setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                                            .setOption(
+                                                    StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
+            ofSources.put(address, opened);
+            listen(opened);
+        } catch (IOException | UnsupportedAddressTypeException e) {
+            // The interface may be missing, or an IPv6 address too new. The caller tries again.
+            counts.count(NetworkEvent.BIND_FAILED, new InetSocketAddress(address, at.getPort()));
+            log.debug("cannot listen on {}: {}", address, e.toString());
         }
-    }
-
-    private DatagramChannel openShared(InetAddress address) throws IOException {
-        DatagramChannel opened =
-                open(
-                        socket ->
-                                join(socket, address)
-                                        .setOption(StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
-        listen(opened);
-        return opened;
     }
 
     /** Binds one more socket to the port. */
@@ -171,9 +197,18 @@ final class DatagramSockets {
 
     /** Address from which packets go to that one. The wildcard leaves the choice to the kernel. */
     InetAddress sourceFor(InetSocketAddress to) {
+        if (ownAddresses.isEmpty()) {
+            return at.getAddress();
+        }
+        InetAddress source =
+                Objects.requireNonNullElseGet(
+                        sources.get(to),
+                        () ->
+                                NetworkPaths.source(
+                                        ownAddresses, List.of(to.getAddress()), to.getAddress()));
         boolean sameVersion =
                 source instanceof Inet4Address == to.getAddress() instanceof Inet4Address;
-        return sameVersion ? source : at.getAddress();
+        return sameVersion && isOpenOn(source) ? source : at.getAddress();
     }
 
     /**
@@ -186,7 +221,7 @@ final class DatagramSockets {
         if (listed && !ofServers.containsKey(server) && shared.isOpen()) {
             expect(server);
         }
-        DatagramChannel socket = sourceFor(server).equals(source) ? ofSource : shared;
+        DatagramChannel socket = ofSources.getOrDefault(sourceFor(server), shared);
         if (socket.send(buffer.clear().put(datagram).flip(), server) > 0) {
             return true;
         }
@@ -211,7 +246,7 @@ final class DatagramSockets {
 
     void close() {
         close(shared);
-        close(ofSource);
+        ofSources.values().forEach(DatagramSockets::close);
         ofServers.values().forEach(DatagramSockets::close);
     }
 
@@ -285,7 +320,7 @@ final class DatagramSockets {
      * and anybody can forge those. Netty's own channel would read nothing else meanwhile.
      */
     private void read(DatagramChannel socket, SelectionKey key) {
-        boolean isShared = socket == shared || socket == ofSource;
+        boolean isShared = socket == shared || ofSources.containsValue(socket);
         if (beforeTimers == 0) {
             loop.execute(() -> beforeTimers = 0);
         }

@@ -54,6 +54,10 @@ public enum NetworkEvent {
             "closed: too many connections or too much data, in total or from one host"),
     CONNECTION_TIMED_OUT("connection", "from", "closed: no complete message arrived in time"),
     CONNECTION_CUT("connection", "from", "ended before a complete message arrived"),
+    BIND_FAILED(
+            "attempt",
+            "at",
+            "to listen failed (has this host that address, and is the port free?)"),
     RECEIVE_FAILED("attempt", "at", "to receive failed: the system reported an error");
 
     private final String thing;

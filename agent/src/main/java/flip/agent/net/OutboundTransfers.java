@@ -14,6 +14,8 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,8 @@ import java.util.function.Function;
 
 /**
  * Outbound frames, each over its own connection. A frame over the limits is dropped and counted, as
- * a network may do. Its sender will send it again.
+ * a network may do. Its sender will send it again. A frame that fails is tried at the next address
+ * of its server. Copies on all paths at once would let a lost path use up the limits.
  */
 // The result of a close or a write is checked where it matters. Elsewhere the close future tells.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -40,6 +43,9 @@ final class OutboundTransfers {
 
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
+    /** Time for which an address comes last after a failure. */
+    private static final Duration FAILURE_RETENTION = Duration.ofSeconds(30);
+
     /** Send buffer of the kernel. Once a transfer is written, all but this much has arrived. */
     static final int SEND_BUFFER_BYTES = 64 * 1024;
 
@@ -48,6 +54,9 @@ final class OutboundTransfers {
     private final Duration timeout;
     private final Function<InetSocketAddress, InetAddress> source;
     private final Map<Transfer, Channel> underWay = new LinkedHashMap<>();
+
+    /** When a transfer to an address last failed. Datagrams may arrive where TCP does not. */
+    private final Map<InetSocketAddress, Long> failedNanos = new HashMap<>();
 
     /**
      * Sends from the address that {@code source} names for each receiver, even on a host with many.
@@ -67,20 +76,24 @@ final class OutboundTransfers {
      * Starts a transfer, or counts it as dropped. A stranger can choose the unlisted addresses. So
      * they all count as one server, and take nothing from the limits of listed ones.
      */
-    void send(InetSocketAddress to, byte[] payload, boolean listed, Sealer sealer) {
+    void send(List<InetSocketAddress> addresses, byte[] payload, boolean listed, Sealer sealer) {
         int bytes = payload.length + Sealer.OVERHEAD_BYTES;
         List<Transfer> alike =
                 underWay.keySet().stream().filter(it -> it.listed == listed).toList();
-        List<Transfer> toServer = alike.stream().filter(it -> !listed || it.to.equals(to)).toList();
+        List<Transfer> toServer =
+                alike.stream().filter(it -> !listed || addresses.contains(it.to)).toList();
         if (alike.size() >= MAX_TRANSFERS
                 || heldBytes(alike) + bytes > MAX_HELD_BYTES
                 || toServer.size() >= MAX_TRANSFERS_PER_SERVER
                 || heldBytes(toServer) + bytes > MAX_HELD_BYTES / 2) {
-            counts.count(NetworkEvent.TRANSFER_DROPPED, to);
+            counts.count(NetworkEvent.TRANSFER_DROPPED, addresses.get(0));
             return;
         }
+        failedNanos.values().removeIf(at -> System.nanoTime() - at > FAILURE_RETENTION.toNanos());
+        List<InetSocketAddress> ordered =
+                addresses.stream().sorted(Comparator.comparing(failedNanos::containsKey)).toList();
         // Sealing comes last, because a megabyte holds the event loop up for 50 ms.
-        new Transfer(to, sealer.seal(payload), listed).begin();
+        new Transfer(ordered, sealer.seal(payload), listed).begin();
     }
 
     private static int heldBytes(List<Transfer> transfers) {
@@ -88,18 +101,20 @@ final class OutboundTransfers {
     }
 
     void close() {
-        List.copyOf(underWay.keySet()).forEach(Transfer::fail);
+        List.copyOf(underWay.keySet()).forEach(it -> it.end(NetworkEvent.TRANSFER_FAILED));
     }
 
     /** One frame, and the connection that carries it. */
     private final class Transfer extends SimpleChannelInboundHandler<ByteBuf> {
         private final InetSocketAddress to;
+        private final List<InetSocketAddress> fallbacks;
         private final byte[] sealed;
         private final boolean listed;
 
-        Transfer(InetSocketAddress to, byte[] sealed, boolean listed) {
+        Transfer(List<InetSocketAddress> addresses, byte[] sealed, boolean listed) {
             this.listed = listed;
-            this.to = to;
+            this.to = addresses.get(0);
+            this.fallbacks = addresses.subList(1, addresses.size());
             this.sealed = sealed;
         }
 
@@ -141,11 +156,14 @@ final class OutboundTransfers {
             ctx.write(ctx.alloc().buffer(InboundFrame.LENGTH_BYTES).writeInt(sealed.length));
             ctx.writeAndFlush(Unpooled.wrappedBuffer(sealed))
                     .addListener(
-                            written ->
-                                    end(
-                                            written.isSuccess()
-                                                    ? NetworkEvent.TRANSFER_SENT
-                                                    : NetworkEvent.TRANSFER_FAILED));
+                            written -> {
+                                if (written.isSuccess()) {
+                                    failedNanos.remove(to);
+                                    end(NetworkEvent.TRANSFER_SENT);
+                                } else {
+                                    fail();
+                                }
+                            });
         }
 
         /** The other side has nothing to send on this connection, so nothing is read. */
@@ -168,7 +186,12 @@ final class OutboundTransfers {
         }
 
         void fail() {
+            boolean retries = underWay.containsKey(this) && !fallbacks.isEmpty();
             end(NetworkEvent.TRANSFER_FAILED);
+            if (retries) {
+                failedNanos.put(to, System.nanoTime());
+                new Transfer(fallbacks, sealed, listed).begin();
+            }
         }
 
         /** Ends the transfer. Only the first call counts. */

@@ -1,5 +1,6 @@
 package flip.agent.net;
 
+import com.google.common.collect.Maps;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -15,6 +16,8 @@ import java.net.InetSocketAddress;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +58,10 @@ public final class SealedEndpoint implements AutoCloseable {
 
     private final DatagramSockets udp;
     private final Channel tcp;
+
+    /** TCP listeners on the further addresses of this server. */
+    private final Map<InetAddress, ChannelFuture> furtherTcp = new HashMap<>();
+
     private final Future<?> flushing;
     private KeyRing keys;
     private Sealer sealer;
@@ -124,27 +131,65 @@ public final class SealedEndpoint implements AutoCloseable {
     }
 
     /**
-     * Seals and sends a payload. Only on the event loop. The array may be reused.
+     * Seals and sends a payload to one server. A datagram goes to each of its addresses, and the
+     * receiver's replay window drops the copies. A frame goes to the first address that takes it.
+     * Only on the event loop. The array may be reused.
      *
      * @param listed whether the roster has a server at that address. Any other address may be that
      *     of a stranger with a recorded packet, so the limits for strangers still hold for it
      */
-    public void send(InetSocketAddress to, byte[] payload, boolean listed) {
+    public void send(List<InetSocketAddress> addresses, byte[] payload, boolean listed) {
         if (!loop.inEventLoop()) {
             throw new AssertionError("send was called on " + Thread.currentThread().getName());
         }
-        if (to.isUnresolved()) {
-            counts.count(NetworkEvent.SEND_FAILED, to);
+        if (addresses.isEmpty()) {
+            return;
+        }
+        if (addresses.stream().anyMatch(InetSocketAddress::isUnresolved)) {
+            counts.count(NetworkEvent.SEND_FAILED, addresses.get(0));
         } else if (payload.length > Sealer.MAX_DATAGRAM_PAYLOAD_BYTES) {
-            outboundTransfers.send(to, payload, listed, sealer);
+            outboundTransfers.send(addresses, payload, listed, sealer);
         } else {
-            sendDatagram(to, payload, listed);
+            byte[] sealed = sealer.seal(payload);
+            addresses.forEach(to -> sendDatagram(to, sealed, listed));
         }
     }
 
-    /** Names the address by which the other servers know this one. Only on the event loop. */
-    public void sendFrom(InetAddress address) {
-        udp.sendFrom(address);
+    /**
+     * Listens on the addresses by which the other servers know this one, and sends from them. Only
+     * on the event loop.
+     *
+     * @param sources own address for each address of a server
+     * @return whether all are open. If not, call this again later
+     */
+    boolean useAddresses(List<InetAddress> addresses, Map<InetSocketAddress, InetAddress> sources) {
+        boolean isComplete = udp.useAddresses(addresses, sources);
+        if (at.getAddress().isAnyLocalAddress() || !tcp.isOpen()) {
+            return isComplete;
+        }
+        Map<InetAddress, ChannelFuture> former =
+                Maps.filterKeys(furtherTcp, address -> !addresses.contains(address));
+        former.values().forEach(binding -> binding.channel().close());
+        former.clear();
+        furtherTcp.values().removeIf(binding -> binding.cause() != null);
+        for (InetAddress address : addresses) {
+            if (!address.equals(at.getAddress()) && udp.isOpenOn(address)) {
+                isComplete &= furtherTcp.computeIfAbsent(address, this::bindTcp).isSuccess();
+            }
+        }
+        return isComplete;
+    }
+
+    private ChannelFuture bindTcp(InetAddress address) {
+        InetSocketAddress local = new InetSocketAddress(address, at.getPort());
+        return connections()
+                .bind(local)
+                .addListener(
+                        done -> {
+                            if (!done.isSuccess()) {
+                                loop.execute(() -> counts.count(NetworkEvent.BIND_FAILED, local));
+                            }
+                        });
     }
 
     /** Puts all other addresses under the limits for strangers. Only on the event loop. */
@@ -214,15 +259,16 @@ public final class SealedEndpoint implements AutoCloseable {
         flushing.cancel(false);
         counts.flush();
         tcp.close();
+        furtherTcp.values().forEach(binding -> binding.channel().close());
         udp.close();
 
         inboundTransfers.close();
         outboundTransfers.close();
     }
 
-    private void sendDatagram(InetSocketAddress to, byte[] payload, boolean listed) {
+    private void sendDatagram(InetSocketAddress to, byte[] sealed, boolean listed) {
         try {
-            if (udp.send(to, sealer.seal(payload), listed)) {
+            if (udp.send(to, sealed, listed)) {
                 counts.count(NetworkEvent.DATAGRAM_SENT);
             } else {
                 counts.count(NetworkEvent.SEND_DROPPED, to);

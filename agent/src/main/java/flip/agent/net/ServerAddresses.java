@@ -1,6 +1,7 @@
 package flip.agent.net;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.SetMultimap;
 import flip.agent.os.HostNameResolver;
 import flip.agent.os.IpAddress;
@@ -14,9 +15,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,14 +34,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Network address of each server. A server in the roster in force is reached where the roster says.
- * Others are reached at their last known address ({@link UnlistedAddresses}). Names are looked up
- * again and again on threads of their own, because a name server that hangs must not stop the node.
+ * Network addresses of each server. A server in the roster in force is reached where the roster
+ * says. Others are reached at their last known address ({@link UnlistedAddresses}). Names are
+ * looked up again and again on threads of their own, because a name server that hangs must not stop
+ * the node.
  */
 public final class ServerAddresses implements AutoCloseable {
     /** Most warnings about other addresses of one server. Somebody may send from thousands. */
@@ -44,6 +50,9 @@ public final class ServerAddresses implements AutoCloseable {
 
     /** Time between two look-ups. A changed address is found within that time. */
     private static final Duration LOOKUP_PERIOD = Duration.ofSeconds(30);
+
+    /** Time until the next attempt to listen on an address that the host lacks. */
+    private static final Duration BIND_RETRY_DELAY = Duration.ofSeconds(1);
 
     /** Most look-ups at a time. Each takes a thread. */
     private static final int MAX_CONCURRENT = 16;
@@ -70,6 +79,13 @@ public final class ServerAddresses implements AutoCloseable {
     private final AtomicBoolean hasChanged = new AtomicBoolean(true);
 
     private final UnlistedAddresses unlistedAddresses = new UnlistedAddresses();
+    private final NetworkPaths paths = new NetworkPaths(System::nanoTime);
+
+    /** Servers that have had several addresses, in the file or since. Only on the event loop. */
+    private final Set<ServerId> multihomed = new HashSet<>();
+
+    /** When to try again to listen on all own addresses; empty if none is missing. */
+    private OptionalLong bindRetryNanos = OptionalLong.empty();
 
     /** Other addresses from which servers spoke. Only on the event loop. */
     private final SetMultimap<ServerId, InetAddress> elsewhere = HashMultimap.create();
@@ -122,14 +138,16 @@ public final class ServerAddresses implements AutoCloseable {
         if (!newRoster.equals(roster)) {
             for (Server server : roster.servers()) {
                 if (newRoster.find(server.id()).isEmpty()) {
-                    reached(server).ifPresent(at -> unlistedAddresses.removed(server.id(), at));
+                    of(server.id()).stream()
+                            .findFirst()
+                            .ifPresent(at -> unlistedAddresses.removed(server.id(), at));
                 }
             }
             // A server with a new name keeps its address until the name is looked up.
             for (Server server : newRoster.servers()) {
                 roster.find(server.id())
-                        .flatMap(this::reached)
-                        .ifPresent(at -> found.putIfAbsent(server.host(), at.getAddress()));
+                        .flatMap(former -> resolved(former).stream().findFirst())
+                        .ifPresent(address -> found.putIfAbsent(name(server), address));
             }
             roster = newRoster;
             unlistedAddresses.forget(newRoster);
@@ -139,11 +157,16 @@ public final class ServerAddresses implements AutoCloseable {
     }
 
     private void take(Roster from) {
-        found.keySet().retainAll(from.servers().stream().map(Server::host).toList());
+        found.keySet()
+                .retainAll(from.servers().stream().flatMap(it -> it.hosts().stream()).toList());
         for (Server server : from.servers()) {
             if (isAddress(server)) {
-                found.put(
-                        server.host(), IpAddress.parse(server.host()).orElseThrow().inetAddress());
+                for (String host : server.hosts()) {
+                    found.put(host, IpAddress.parse(host).orElseThrow().inetAddress());
+                }
+            }
+            if (server.isMultihomed()) {
+                multihomed.add(server.id());
             }
         }
         if (listensOnAll || !from.servers().stream().allMatch(ServerAddresses::isAddress)) {
@@ -156,9 +179,12 @@ public final class ServerAddresses implements AutoCloseable {
         ServerId sender = message.header().sender();
         Optional<Server> listed = roster.find(sender);
         if (listed.isPresent()) {
-            if (!from.getAddress().equals(found.get(listed.get().host()))
-                    && IpAddress.isLiteral(listed.get().host())
-                    && !(message.body() instanceof Message.LastWill)) {
+            if (message.body() instanceof Message.LastWill) {
+                return; // A driver sends it from any address.
+            }
+            paths.received(sender, from.getAddress());
+            if (!resolved(listed.get()).contains(from.getAddress())
+                    && IpAddress.isLiteral(name(listed.get()))) {
                 compare(listed.get(), from.getAddress());
             }
         } else {
@@ -168,7 +194,7 @@ public final class ServerAddresses implements AutoCloseable {
 
     /** Warns, once for each address, when somebody else may speak as a server. */
     private void compare(Server server, InetAddress from) {
-        InetAddress own = IpAddress.parse(server.host()).orElseThrow().inetAddress();
+        InetAddress own = IpAddress.parse(name(server)).orElseThrow().inetAddress();
         if (!own.equals(from)
                 && elsewhere.get(server.id()).size() < MAX_WARNINGS
                 && elsewhere.put(server.id(), from)) {
@@ -186,30 +212,71 @@ public final class ServerAddresses implements AutoCloseable {
         unlistedAddresses.sent(message);
     }
 
-    /** Finds the address of a server. Only on the event loop. */
-    public Optional<InetSocketAddress> of(ServerId server) {
-        return roster.find(server).map(this::reached).orElseGet(() -> unlistedAddresses.of(server));
+    /** Finds the addresses of a server, those that are heard first. Only on the event loop. */
+    public List<InetSocketAddress> of(ServerId server) {
+        Optional<Server> listed = roster.find(server);
+        if (listed.isEmpty()) {
+            return unlistedAddresses.of(server).stream().toList();
+        }
+        return resolved(listed.get()).stream()
+                .sorted(Comparator.comparing(address -> paths.isBehind(server, address)))
+                .map(address -> new InetSocketAddress(address, listed.get().port()))
+                .toList();
+    }
+
+    /** Paths on which a server is no longer heard. Only on the event loop. */
+    public List<NetworkPaths.LostPath> lostPaths() {
+        return paths.lost();
     }
 
     /** Sends to a server. Without an address, the payload is lost. Only on the event loop. */
     public void send(SealedEndpoint endpoint, ServerId self, ServerId to, byte[] payload) {
-        if (hasChanged.getAndSet(false)) {
-            roster.find(self)
-                    .flatMap(this::reached)
-                    .ifPresent(own -> endpoint.sendFrom(own.getAddress()));
-            endpoint.keepOnly(
-                    roster.servers().stream()
-                            .map(this::reached)
-                            .flatMap(Optional::stream)
-                            .collect(Collectors.toSet()));
+        boolean isRetryDue =
+                bindRetryNanos.isPresent() && System.nanoTime() - bindRetryNanos.getAsLong() >= 0;
+        if (hasChanged.getAndSet(false) || isRetryDue) {
+            configure(endpoint, self);
         }
-        of(to).ifPresent(at -> endpoint.send(at, payload, roster.find(to).isPresent()));
+        endpoint.send(of(to), payload, roster.find(to).isPresent());
         unlistedAddresses.sentTo(to);
     }
 
-    private Optional<InetSocketAddress> reached(Server server) {
-        return Optional.ofNullable(found.get(server.host()))
-                .map(address -> new InetSocketAddress(address, server.port()));
+    /** Tells the endpoint the addresses of this server, and which of them reaches whom. */
+    private void configure(SealedEndpoint endpoint, ServerId self) {
+        List<InetAddress> own = roster.find(self).map(this::resolved).orElse(List.of());
+        Set<InetSocketAddress> servers = new HashSet<>();
+        Map<InetSocketAddress, InetAddress> sources = new HashMap<>();
+        ImmutableSetMultimap.Builder<ServerId, InetAddress> expected =
+                ImmutableSetMultimap.builder();
+        for (Server server : roster.servers()) {
+            List<InetAddress> theirs = resolved(server);
+            theirs.forEach(to -> servers.add(new InetSocketAddress(to, server.port())));
+            if (!own.isEmpty() && !theirs.isEmpty()) {
+                theirs.forEach(
+                        to ->
+                                sources.put(
+                                        new InetSocketAddress(to, server.port()),
+                                        NetworkPaths.source(own, theirs, to)));
+                own.forEach(to -> expected.put(server.id(), NetworkPaths.source(theirs, own, to)));
+            }
+        }
+        paths.expect(expected.build());
+        bindRetryNanos = OptionalLong.empty();
+        if (!own.isEmpty() && (listensOnAll || multihomed.contains(self))) {
+            boolean isComplete = endpoint.useAddresses(own, sources);
+            if (!isComplete && multihomed.contains(self)) {
+                bindRetryNanos = OptionalLong.of(System.nanoTime() + BIND_RETRY_DELAY.toNanos());
+            }
+        }
+        endpoint.keepOnly(servers);
+    }
+
+    private List<InetAddress> resolved(Server server) {
+        return server.hosts().stream().flatMap(host -> Stream.ofNullable(found.get(host))).toList();
+    }
+
+    /** The host that may need a look-up. A server with several has only addresses. */
+    private static String name(Server server) {
+        return server.hosts().get(0);
     }
 
     @Override
@@ -224,7 +291,7 @@ public final class ServerAddresses implements AutoCloseable {
         next = clock.schedule(this::lookUpAll, LOOKUP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         hasChanged.set(true); // The host may have got the address of this server meanwhile.
         for (Server server : roster.servers()) {
-            if (!isAddress(server) && underWay.add(server.host())) {
+            if (!isAddress(server) && underWay.add(name(server))) {
                 begin(server);
             }
         }
@@ -236,41 +303,41 @@ public final class ServerAddresses implements AutoCloseable {
         } catch (OutOfMemoryError | RejectedExecutionException e) {
             // No thread could be started, which passes: the next look-up tries again. Or the agent
             // is ending.
-            underWay.remove(server.host());
+            underWay.remove(name(server));
         }
     }
 
     private void lookUp(Server server) {
         try {
-            InetAddress address = resolver.lookUp(server.host(), ipv4);
+            InetAddress address = resolver.lookUp(name(server), ipv4);
             if (!ipv4 || address instanceof Inet4Address) {
-                found.put(server.host(), address);
+                found.put(name(server), address);
                 hasChanged.set(true);
-                troubled.remove(server.host());
-            } else if (troubled.add(server.host())) {
+                troubled.remove(name(server));
+            } else if (troubled.add(name(server))) {
                 // The name server may have told another version of IP when this agent started.
                 log.warn(
                         "the name {} of server {} has only an IPv6 address, but this agent listens"
                                 + " on IPv4: restart it, or set `bind`",
-                        server.host(),
+                        name(server),
                         server.id());
             }
         } catch (UnknownHostException e) {
-            if (troubled.add(server.host())) {
+            if (troubled.add(name(server))) {
                 log.warn(
                         "the name {} of server {} has no address: correct `ip` in the file, or the"
                                 + " entry in the name server",
-                        server.host(),
+                        name(server),
                         server.id());
             }
         } finally {
-            underWay.remove(server.host());
+            underWay.remove(name(server));
         }
     }
 
     private static boolean isAddress(Server server) {
         // An address with a zone is looked up like a name: its interface may come and go.
-        return IpAddress.parse(server.host()).filter(it -> it.zone().isEmpty()).isPresent();
+        return IpAddress.parse(name(server)).filter(it -> it.zone().isEmpty()).isPresent();
     }
 
     private static ThreadPoolExecutor pool() {

@@ -21,8 +21,8 @@ import flip.systems.catalog.Verb;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -143,21 +143,20 @@ final class DriverAdapter {
     /**
      * Hands over a last will.
      *
-     * @param addresses finds the address of a server
+     * @param addresses finds the addresses of a server
      * @param seal makes a datagram that another program may send
      */
     void handOver(
             LastWillMessages lastWill,
-            Function<ServerId, Optional<InetSocketAddress>> addresses,
+            Function<ServerId, List<InetSocketAddress>> addresses,
             UnaryOperator<byte[]> seal) {
         StringJoiner receivers = new StringJoiner(" ");
         for (Map.Entry<ServerId, Message> each : lastWill.messages().entrySet()) {
-            addresses
-                    .apply(each.getKey())
+            addresses.apply(each.getKey()).stream()
                     // An address of one interface only is written differently on each system.
                     .filter(at -> at.getAddress().getHostAddress().indexOf('%') < 0)
                     .map(at -> receiver(at, seal.apply(Wire.encode(each.getValue()))))
-                    .ifPresent(receivers::add);
+                    .forEach(receivers::add);
         }
         if (receivers.length() > 0) {
             drivers.handOver(lastWill.driver(), receivers.toString());

@@ -10,6 +10,7 @@ import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.dump.NodeStart;
 import flip.agent.net.ListenAddress;
+import flip.agent.net.NetworkPaths;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
 import flip.agent.plugins.Plugins;
@@ -207,6 +208,7 @@ public final class RunningNode implements AutoCloseable {
     public List<String> hostProblems() {
         return Stream.of(
                         endpoint.problem().stream(),
+                        addresses.lostPaths().stream().map(NetworkPaths.LostPath::sentence),
                         node.node().healthProblems().stream(),
                         plugins.problems().stream(),
                         hostMonitor.problems().stream(),

@@ -48,7 +48,7 @@ class FormerAddressTest {
                         roster(B, "b.example"),
                         OWN,
                         (host, preferIpv4) -> InetAddresses.forString(named));
-        await().until(() -> addresses.of(B).isPresent());
+        await().until(() -> !addresses.of(B).isEmpty());
         send();
     }
 

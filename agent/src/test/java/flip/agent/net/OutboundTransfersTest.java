@@ -95,7 +95,14 @@ class OutboundTransfersTest {
 
         one.whileBusy(
                 Executors.callable(
-                        () -> all.forEach(to -> one.endpoint().send(to, new byte[5_000], false))));
+                        () ->
+                                all.forEach(
+                                        to ->
+                                                one.endpoint()
+                                                        .send(
+                                                                List.of(to),
+                                                                new byte[5_000],
+                                                                false))));
 
         assertThat(one.count(NetworkEvent.TRANSFER_DROPPED)).isEqualTo(6);
     }

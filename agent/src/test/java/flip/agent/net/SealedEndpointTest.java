@@ -242,7 +242,7 @@ class SealedEndpointTest {
     void sendIsForTheEventLoopOnly() throws Exception {
         TestPeer one = peer("127.0.0.1", "secret");
 
-        assertThatThrownBy(() -> one.endpoint().send(one.at(), HELLO, true))
+        assertThatThrownBy(() -> one.endpoint().send(List.of(one.at()), HELLO, true))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("main");
     }

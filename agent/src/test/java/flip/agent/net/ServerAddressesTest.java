@@ -11,7 +11,6 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -39,8 +38,8 @@ class ServerAddressesTest {
         Roster roster = roster("10.0.0.1", "fd00::2", 7);
         try (ServerAddresses addresses =
                 new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
-            assertThat(addresses.of(A)).contains(at("10.0.0.1", 7));
-            assertThat(addresses.of(B)).contains(at("fd00::2", 7));
+            assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
+            assertThat(addresses.of(B)).containsExactly(at("fd00::2", 7));
             assertThat(addresses.of(new ServerId("c"))).isEmpty();
         }
     }
@@ -50,7 +49,8 @@ class ServerAddressesTest {
         Roster roster = roster("10.0.0.1", "localhost", 7);
         try (ServerAddresses addresses =
                 new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
-            await().untilAsserted(() -> assertThat(addresses.of(B)).contains(at("127.0.0.1", 7)));
+            await().untilAsserted(
+                            () -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
         }
     }
 
@@ -74,7 +74,7 @@ class ServerAddressesTest {
                                 return lookUps.get() >= 2;
                             });
 
-            assertThat(addresses.of(B)).contains(at("10.0.0.2", port.get()));
+            assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", port.get()));
         }
     }
 
@@ -83,13 +83,14 @@ class ServerAddressesTest {
         Roster roster = roster("10.0.0.1", "no-such-host.invalid", 7);
         try (ServerAddresses addresses =
                 new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
-            assertThat(addresses.of(A)).contains(at("10.0.0.1", 7));
+            assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
             assertThat(addresses.of(B)).isEmpty();
 
             addresses.use(roster("10.0.0.1", "localhost", 7));
 
-            await().untilAsserted(() -> assertThat(addresses.of(B)).contains(at("127.0.0.1", 7)));
-            assertThat(addresses.of(A)).contains(at("10.0.0.1", 7));
+            await().untilAsserted(
+                            () -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
+            assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
         }
     }
 
@@ -109,12 +110,14 @@ class ServerAddressesTest {
                         roster("slow", "quick", 7),
                         InetAddresses.forString("10.0.0.9"),
                         resolver)) {
-            await().untilAsserted(() -> assertThat(addresses.of(B)).contains(at("10.0.0.2", 7)));
+            await().untilAsserted(
+                            () -> assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 7)));
             assertThat(addresses.of(A)).isEmpty();
 
             answer.countDown();
 
-            await().untilAsserted(() -> assertThat(addresses.of(A)).contains(at("10.0.0.2", 7)));
+            await().untilAsserted(
+                            () -> assertThat(addresses.of(A)).containsExactly(at("10.0.0.2", 7)));
         }
     }
 
@@ -125,8 +128,8 @@ class ServerAddressesTest {
                 new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             addresses.use(roster("10.0.0.3", "10.0.0.2", 8));
 
-            assertThat(addresses.of(A)).contains(at("10.0.0.3", 8));
-            assertThat(addresses.of(B)).contains(at("10.0.0.2", 8));
+            assertThat(addresses.of(A)).containsExactly(at("10.0.0.3", 8));
+            assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 8));
         }
     }
 
@@ -138,12 +141,12 @@ class ServerAddressesTest {
                 new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             addresses.use(alone("10.0.0.1"));
 
-            assertThat(addresses.of(A)).contains(at("10.0.0.1", 7));
-            assertThat(addresses.of(B)).contains(at("10.0.0.2", 7));
+            assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
+            assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 7));
 
             addresses.use(roster("10.0.0.1", "10.0.0.3", 7));
 
-            assertThat(addresses.of(B)).contains(at("10.0.0.3", 7));
+            assertThat(addresses.of(B)).containsExactly(at("10.0.0.3", 7));
         }
     }
 
@@ -156,7 +159,7 @@ class ServerAddressesTest {
 
             addresses.received(at("10.0.0.4", 8), ping);
 
-            assertThat(addresses.of(B)).contains(at("10.0.0.4", 8));
+            assertThat(addresses.of(B)).containsExactly(at("10.0.0.4", 8));
         }
     }
 
@@ -168,7 +171,7 @@ class ServerAddressesTest {
             addresses.received(at("10.0.0.4", 8), ping(A));
             addresses.received(at("10.0.0.4", 8), ping(B));
 
-            assertThat(addresses.of(A)).contains(at("10.0.0.1", 7));
+            assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
             assertThat(addresses.of(B)).isEmpty();
         }
     }
@@ -185,7 +188,7 @@ class ServerAddressesTest {
     void aLateLookUpDoesNotOverwriteANewerConfiguration() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch answer = new CountDownLatch(1);
-        CompletableFuture<Optional<InetSocketAddress>> seen = new CompletableFuture<>();
+        CompletableFuture<List<InetSocketAddress>> seen = new CompletableFuture<>();
         CompletableFuture<ServerAddresses> made = new CompletableFuture<>();
         ServerAddresses.Resolver resolver =
                 (host, ipv4) -> {
@@ -208,7 +211,7 @@ class ServerAddressesTest {
             addresses.use(roster("10.0.0.3", "next", 8));
             answer.countDown();
 
-            assertThat(seen.get(30, TimeUnit.SECONDS)).contains(at("10.0.0.3", 8));
+            assertThat(seen.get(30, TimeUnit.SECONDS)).containsExactly(at("10.0.0.3", 8));
         }
     }
 }

@@ -93,16 +93,16 @@ final class TestPeer implements AutoCloseable {
 
     /** Sends on the event loop, and waits until the payload was handed over. */
     void send(InetSocketAddress to, byte[] payload) throws Exception {
-        group.submit(() -> endpoint.send(to, payload, true)).get(20, TimeUnit.SECONDS);
+        group.submit(() -> endpoint.send(List.of(to), payload, true)).get(20, TimeUnit.SECONDS);
     }
 
     void sendToUnlisted(InetSocketAddress to, byte[] payload) throws Exception {
-        group.submit(() -> endpoint.send(to, payload, false)).get(20, TimeUnit.SECONDS);
+        group.submit(() -> endpoint.send(List.of(to), payload, false)).get(20, TimeUnit.SECONDS);
     }
 
     /** Sends to all addresses before the event loop does anything else. */
     void sendToAll(List<InetSocketAddress> all, byte[] payload) throws Exception {
-        group.submit(() -> all.forEach(to -> endpoint.send(to, payload, true)))
+        group.submit(() -> all.forEach(to -> endpoint.send(List.of(to), payload, true)))
                 .get(20, TimeUnit.SECONDS);
     }
 

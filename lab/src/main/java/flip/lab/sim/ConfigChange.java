@@ -73,7 +73,7 @@ final class ConfigChange {
             Server it = all.get(random.nextInt(all.size()));
             boolean votes = !next.voters().contains(it.id());
             if (votes || next.voters().size() > 1) {
-                next = with(new Server(it.id(), it.host(), it.port(), it.priority(), votes), next);
+                next = with(new Server(it.id(), it.hosts(), it.port(), it.priority(), votes), next);
                 next = !votes && random.nextBoolean() ? without(it.id(), next).orElse(next) : next;
             }
         }

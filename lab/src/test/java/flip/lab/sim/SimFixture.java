@@ -60,7 +60,7 @@ final class SimFixture {
     static SimConfig withOnlooker(SimConfig it) {
         List<Server> servers = new ArrayList<>(it.servers());
         Server last = servers.remove(servers.size() - 1);
-        servers.add(new Server(last.id(), last.host(), last.port(), last.priority(), false));
+        servers.add(new Server(last.id(), last.hosts(), last.port(), last.priority(), false));
         return SimConfig.of(it.version(), it.timing(), ImmutableList.copyOf(servers), it.systems());
     }
 

@@ -46,7 +46,8 @@ final class ServerCommand {
         @Parameters(
                 index = "1",
                 paramLabel = "ADDRESS",
-                description = "Its address or name, with or without a port.")
+                description =
+                        "Its address or name, with or without a port. For several networks: 10.0.0.4,10.1.0.4.")
         private String address = "";
 
         @Option(

@@ -3,8 +3,10 @@ package flip.agent.cli.doctor;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
+import flip.agent.config.HostAddress;
 import flip.agent.config.Settings;
 import flip.agent.net.ListenAddress;
+import flip.agent.net.NetworkPaths;
 import flip.agent.os.HostNameResolver;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -43,7 +45,12 @@ final class MembersCheck {
                 settings.clusterSpec().configuration().roster().find(settings.self()).orElseThrow();
         int port = self.port();
         if (agent.isEmpty()) {
-            findings.add(port(port));
+            settings.bindHosts().stream()
+                    .filter(
+                            host ->
+                                    host.equals(settings.bindHost())
+                                            || HostAddress.isOfThisHost(host))
+                    .forEach(host -> findings.add(port(host, port)));
         }
         // The kernel reserves such a port on one interface only (docs/internals/attacks.md, U18).
         if (port >= FIRST_USER_PORT && LINK_LOCAL.matcher(settings.bindHost()).lookingAt()) {
@@ -58,10 +65,25 @@ final class MembersCheck {
                 Optional<ServerReport> seen =
                         agent.flatMap(
                                 it -> Optional.ofNullable(it.servers().get(server.id().value())));
-                findings.add(seen.map(it -> seen(server, it)).orElseGet(() -> route(server)));
-                source(self, server).ifPresent(findings::add);
+                findings.addAll(
+                        seen.map(it -> List.of(seen(server, it))).orElseGet(() -> routes(server)));
+                if (!self.isMultihomed()) {
+                    server.hosts()
+                            .forEach(host -> source(self, server, host).ifPresent(findings::add));
+                }
             }
         }
+        if (self.isMultihomed()) {
+            self.hosts().forEach(host -> findings.add(ownAddress(host)));
+        }
+        agent.stream()
+                .flatMap(report -> report.problems().stream())
+                .filter(problem -> problem.startsWith(NetworkPaths.LostPath.PREFIX))
+                .map(
+                        problem ->
+                                Finding.warn(
+                                        "path", problem, "check its cables, switch and firewall"))
+                .forEach(findings::add);
         agent.flatMap(this::missingVoters).ifPresent(findings::add);
         return findings;
     }
@@ -92,9 +114,9 @@ final class MembersCheck {
      * The other server keeps room only for packets from {@code ip} (docs/internals/attacks.md,
      * S10).
      */
-    private Optional<Finding> source(Server self, Server other) {
+    private Optional<Finding> source(Server self, Server other, String host) {
         try (DatagramSocket socket = new DatagramSocket(null)) {
-            List<InetAddress> own = HostNameResolver.SYSTEM.lookUp(self.host());
+            List<InetAddress> own = HostNameResolver.SYSTEM.lookUp(self.hosts().get(0));
             InetAddress listening = ListenAddress.of(settings.bindHost());
             InetAddress first =
                     own.stream()
@@ -102,13 +124,13 @@ final class MembersCheck {
                             .findFirst()
                             .orElse(own.get(0));
             socket.bind(new InetSocketAddress(ListenAddress.source(listening, first), 0));
-            List<InetAddress> others = HostNameResolver.SYSTEM.lookUp(other.host());
+            List<InetAddress> others = HostNameResolver.SYSTEM.lookUp(host);
             if (others.stream().distinct().count() > 1) {
                 return Optional.of(
                         Finding.warn(
                                 "source",
                                 "%s has several addresses. Its packets may come from an unexpected one, and a flood may crowd them out"
-                                        .formatted(other.host()),
+                                        .formatted(host),
                                 "write an address as the `ip` of server " + other.id()));
             }
             socket.connect(others.get(0), other.port());
@@ -147,16 +169,40 @@ final class MembersCheck {
                         + " is open between the two, and that both have the same `key`");
     }
 
-    private static Finding route(Server server) {
+    private static Finding ownAddress(String host) {
+        return HostAddress.isOfThisHost(host)
+                ? Finding.ok("path", host + " is an address of this host")
+                : Finding.warn(
+                        "path",
+                        host + " is not an address of this host, so its path is lost",
+                        "bring its interface up, or correct `ip`");
+    }
+
+    /** A missing route is only a warning while another address of the server has one. */
+    private static List<Finding> routes(Server server) {
+        List<Finding> all = server.hosts().stream().map(host -> route(server, host)).toList();
+        if (all.stream().allMatch(it -> it.level() == Finding.Level.FAIL)) {
+            return all;
+        }
+        return all.stream()
+                .map(
+                        it ->
+                                it.level() == Finding.Level.FAIL
+                                        ? Finding.warn(it.check(), it.found(), it.remedy())
+                                        : it)
+                .toList();
+    }
+
+    private static Finding route(Server server, String host) {
         String check = "server " + server.id();
-        String where = server.host() + " port " + server.port();
+        String where = host + " port " + server.port();
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(
                     new InetSocketAddress(
-                            HostNameResolver.SYSTEM.lookUp(server.host()).get(0), server.port()));
+                            HostNameResolver.SYSTEM.lookUp(host).get(0), server.port()));
             return Finding.ok(
                     check, "there is a route to " + where + "; only a running agent knows more");
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return Finding.fail(
                     check,
                     "there is no route to " + where + ": " + e.getMessage(),
@@ -164,10 +210,10 @@ final class MembersCheck {
         }
     }
 
-    private Finding port(int port) {
-        String where = settings.bindHost() + " port " + port;
+    private Finding port(String host, int port) {
+        String where = host + " port " + port;
         try (DatagramSocket socket = new DatagramSocket(null)) {
-            socket.bind(new InetSocketAddress(ListenAddress.of(settings.bindHost()), port));
+            socket.bind(new InetSocketAddress(ListenAddress.of(host), port));
             return Finding.ok("port", "is free: " + where);
         } catch (IOException e) {
             return Finding.fail(

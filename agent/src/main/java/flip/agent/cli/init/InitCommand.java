@@ -64,6 +64,10 @@ public final class InitCommand implements Callable<Integer> {
 
     private static final Splitter WORDS = Splitter.on(CharMatcher.anyOf(" ,\t")).omitEmptyStrings();
 
+    /** A comma separates servers only before the next NAME=. Elsewhere it separates addresses. */
+    private static final Splitter SERVERS =
+            Splitter.onPattern(",?\\s+|,$|,(?=[^,\\s]*=)").omitEmptyStrings();
+
     private final InputStream in;
     private final BooleanSupplier isTerminal;
 
@@ -72,7 +76,8 @@ public final class InitCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NAME=IP",
             arity = "0..*",
-            description = "The servers, at least three. The last one only votes, and may be small.")
+            description =
+                    "The servers, at least three. The last one only votes, and may be small. For several networks: web1=10.0.0.1,10.1.0.1.")
     private List<String> servers = List.of();
 
     @Option(
@@ -244,7 +249,7 @@ public final class InitCommand implements Callable<Integer> {
                 out.println();
                 throw new CliException(ExitCode.FAILED, "no answer came: nothing was written");
             }
-            List<String> words = WORDS.splitToList(line);
+            List<String> words = (line.contains("=") ? SERVERS : WORDS).splitToList(line);
             try {
                 if (!words.isEmpty()) {
                     check.of(words);

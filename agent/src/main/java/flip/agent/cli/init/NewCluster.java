@@ -2,16 +2,18 @@ package flip.agent.cli.init;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.gson.JsonPrimitive;
 import flip.agent.config.json.ProblemText;
+import java.util.List;
 
 /**
  * A cluster that is to be configured.
  *
- * @param servers address or host name of each server, by its id; if there is an arbiter, the last
- *     one
+ * @param servers host name or comma-separated addresses of each server, by its id; if there is an
+ *     arbiter, the last one
  * @param isArbiterLast whether the last server only votes
  * @param port of every server, for UDP and TCP
  * @param addresses that move between the servers that hold some
@@ -74,11 +76,17 @@ public record NewCluster(
                         quoted(networkInterface));
     }
 
+    /** Addresses or host name of a server. */
+    List<String> hosts(String id) {
+        return Splitter.on(',').splitToList(String.valueOf(servers.get(id)));
+    }
+
     private String server(String id) {
+        String hosts = hosts(id).stream().map(NewCluster::quoted).collect(joining(", "));
         return "    %s: {\"ip\": %s, \"port\": %d%s}"
                 .formatted(
                         quoted(id),
-                        quoted(String.valueOf(servers.get(id))),
+                        hosts(id).size() == 1 ? hosts : "[" + hosts + "]",
                         port,
                         holders().contains(id) ? ", \"systems\": [\"ip\"]" : "");
     }

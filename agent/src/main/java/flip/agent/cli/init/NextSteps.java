@@ -32,17 +32,18 @@ final class NextSteps {
     }
 
     List<String> lines(NewCluster cluster) {
+        List<String> ips =
+                cluster.servers().keySet().stream().map(id -> cluster.hosts(id).get(0)).toList();
         ImmutableList.Builder<String> lines = ImmutableList.builder();
         if (sources.isPresent()) {
             lines.add("Install flip on each server:");
             String hosts =
-                    cluster.servers().values().stream()
+                    ips.stream()
                             .map(ip -> isHere.test(ip) ? " /" : " root@" + ip)
                             .collect(joining());
             lines.add("  " + shown(sources.get().resolve("bin/install")) + hosts);
         }
-        List<String> copies =
-                cluster.servers().values().stream().flatMap(ip -> copy(ip).stream()).toList();
+        List<String> copies = ips.stream().flatMap(ip -> copy(ip).stream()).toList();
         if (!copies.isEmpty()) {
             lines.add("Copy the file to each server:").addAll(copies);
         }

@@ -247,4 +247,29 @@ class InitCommandTest {
 
         assertThat(ended.failure()).contains("is a folder");
     }
+
+    @Test
+    void aServerMayHaveSeveralAddresses() throws IOException {
+        Ended ended =
+                init(REST, Optional.of("a=10.0.0.1,10.1.0.1,b=10.0.0.2,10.1.0.2, c=10.0.0.3\n"));
+
+        assertThat(ended.failure()).isEmpty();
+        assertThat(written())
+                .contains("\"ip\": [\"10.0.0.2\", \"10.1.0.2\"]", "\"ip\": \"10.0.0.3\"");
+        assertThat(ended.out()).contains("root@10.0.0.2:");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1, listed twice",
+        "10.0.0.2, same ip and port",
+        "10.0.0.50, the ip of server a",
+        "fd00::1, mixes IPv4 and IPv6",
+        "a.example, only addresses"
+    })
+    void aSecondAddressIsCheckedToo(String second, String error) {
+        Ended ended = init("a=10.0.0.1," + second + " b=10.0.0.2 c=10.0.0.3" + REST);
+
+        assertThat(ended.failure()).contains(error);
+    }
 }
