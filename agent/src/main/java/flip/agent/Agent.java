@@ -2,6 +2,7 @@ package flip.agent;
 
 import flip.agent.address.AddressWatch;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.DefaultPaths;
 import flip.agent.config.Guarantees;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problem;
@@ -11,6 +12,7 @@ import flip.agent.control.ConfigReconciler;
 import flip.agent.control.ConfigReloader;
 import flip.agent.control.DefaultAdminService;
 import flip.agent.control.HostValidator;
+import flip.agent.disk.AgentPaths;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.driver.DriverRegistry;
@@ -163,6 +165,7 @@ final class Agent {
             keys.load();
             Plugins plugins = Plugins.load(settings.pluginsDir());
             file.storePrograms(programs.toLines());
+            notePaths();
             CompletableFuture<?> warm = CompletableFuture.supplyAsync(runner::warmUp);
             EventLoopGroup group =
                     new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
@@ -197,6 +200,23 @@ final class Agent {
             return LEFT_AT_ONCE;
         } finally {
             agentShutdown.over();
+        }
+    }
+
+    private void notePaths() {
+        Path folder = DefaultPaths.notesDir(config);
+        try {
+            new AgentPaths(
+                            config,
+                            settings.self().value(),
+                            settings.dataDir(),
+                            settings.pluginsDir())
+                    .store(folder);
+        } catch (IOException e) {
+            log.warn(
+                    "`flip release` may need a valid file, because data_dir cannot be noted in {}: {}",
+                    folder,
+                    e.toString());
         }
     }
 

@@ -11,6 +11,7 @@ import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
 import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
+import flip.agent.config.DefaultPaths;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.TextSanitizer;
 import java.io.PrintStream;
@@ -98,7 +99,7 @@ public final class Commands implements Runnable {
                 new ValidateCommand(),
                 new KeygenCommand(),
                 new AgentCommand(agents),
-                new ReleaseCommand(stateDirectory()),
+                new ReleaseCommand(DefaultPaths.stateDirectory()),
                 new RecoverCommand(System.in),
                 new DebugCommand(),
                 new DemoCommand(),
@@ -122,14 +123,6 @@ public final class Commands implements Runnable {
     @Override
     public void run() {
         spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
-    /** The folder that systemd keeps for the agent; the first one, where it keeps several. */
-    private static Optional<Path> stateDirectory() {
-        return Optional.ofNullable(System.getenv("STATE_DIRECTORY"))
-                .map(folders -> folders.split(":", 2)[0])
-                .filter(folder -> !folder.isEmpty())
-                .map(Path::of);
     }
 
     /** Gives all commands the same shape of help. */

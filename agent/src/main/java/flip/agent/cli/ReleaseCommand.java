@@ -7,6 +7,8 @@ import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.DefaultPaths;
+import flip.agent.disk.AgentPaths;
 import flip.agent.disk.DataDir;
 import flip.agent.disk.DataDirException;
 import flip.agent.driver.DriverRegistry;
@@ -14,8 +16,10 @@ import flip.agent.os.TextSanitizer;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptRunner;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -33,9 +37,7 @@ import picocli.CommandLine.Spec;
             "It runs `down` for all that the agent last wrote down, or for all that is configured"
                     + " where that cannot be read. Beside a running agent it does nothing. The service"
                     + " manager runs it whenever the agent has ended.",
-            "Without --name it acts for the server whose files are in `data_dir`. If the"
-                    + " configuration is refused, it releases what the agent wrote down in"
-                    + " $STATE_DIRECTORY, or in the usual folder."
+            "Without --name it acts for the server whose files are in `data_dir`. It needs no valid configuration: the agent notes its folders when it starts."
         },
         exitCodeList = {
             "0:Everything is released.",
@@ -60,7 +62,8 @@ final class ReleaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException {
-        ReleaseTarget releaseTarget = ReleaseTarget.of(server.config(), server.id(), service);
+        ReleaseTarget releaseTarget =
+                ReleaseTarget.of(server.config(), server.id(), service, notedPaths());
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         out.println(
@@ -80,6 +83,17 @@ final class ReleaseCommand implements Callable<Integer> {
             lock.ifPresent(DataDir::close);
             out.flush();
             err.flush();
+        }
+    }
+
+    private List<AgentPaths> notedPaths() {
+        try {
+            return AgentPaths.find(DefaultPaths.notesDir(server.config()), server.config());
+        } catch (IOException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println("flip: cannot read with which data_dir the agent started: " + e);
+            return List.of();
         }
     }
 

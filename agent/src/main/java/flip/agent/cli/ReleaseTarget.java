@@ -8,10 +8,12 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
+import flip.agent.disk.AgentPaths;
 import flip.agent.script.ProgramAllowlist;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,13 +38,78 @@ record ReleaseTarget(
     private static final String BY_DATA_DIR = "by its state file";
 
     /**
+     * Finds the target. The folders of the agent's last start win, because the file may have been
+     * broken or changed since.
+     *
+     * @param service the folder that the service manager keeps for the agent, if it keeps one
+     * @param noted the agents that were started with this file
+     */
+    static ReleaseTarget of(
+            Path config, Optional<String> asked, Optional<Path> service, List<AgentPaths> noted)
+            throws CliException {
+        List<AgentPaths> started =
+                noted.stream()
+                        .filter(it -> asked.isEmpty() || asked.get().equals(it.server()))
+                        .toList();
+        if (started.size() > 1) {
+            // A renamed server has left a note under its former id.
+            started =
+                    started.stream()
+                            .filter(
+                                    it ->
+                                            ReleaseList.named(
+                                                            it.dataDir(), Optional.of(it.server()))
+                                                    .isPresent())
+                            .toList();
+        }
+        if (started.isEmpty()) {
+            return ofFile(config, asked, service);
+        }
+        AgentPaths paths = started.get(0);
+        ReadResult read =
+                ConfigurationFile.read(config, new LocalIdSource.Named(paths.server()), false);
+        if (read instanceof ReadResult.Accepted accepted) {
+            Settings settings = accepted.settings();
+            return started.size() > 1 || settings.dataDir().toAbsolutePath().equals(paths.dataDir())
+                    ? ofFile(config, asked, service)
+                    : ofLastStart(
+                            paths, settings.scriptsDirs(), Optional.of(settings.clusterSpec()), "");
+        }
+        if (started.size() > 1) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    read.errors() + "\nseveral servers ran here with this file: name one with -n");
+        }
+        return ofLastStart(
+                paths,
+                ((ReadResult.Refused) read).fallbackPaths().scriptsDirs(),
+                Optional.empty(),
+                read.errors());
+    }
+
+    private static ReleaseTarget ofLastStart(
+            AgentPaths paths,
+            ScriptsDirs ofFile,
+            Optional<ClusterSpec> clusterSpec,
+            String trouble) {
+        return new ReleaseTarget(
+                new ServerId(paths.server()),
+                "by its last start",
+                paths.dataDir(),
+                ProgramAllowlist.notedDirs(paths.dataDir()).orElse(ofFile),
+                paths.pluginsDir(),
+                clusterSpec,
+                trouble);
+    }
+
+    /**
      * Finds the server that was asked for, or else the one that data_dir belongs to. Without
      * either, the configuration says which server this host is. If it is refused, the state file
      * decides.
      *
      * @param service the folder that the service manager keeps for the agent, if it keeps one
      */
-    static ReleaseTarget of(Path config, Optional<String> asked, Optional<Path> service)
+    private static ReleaseTarget ofFile(Path config, Optional<String> asked, Optional<Path> service)
             throws CliException {
         ReadResult usual = ConfigurationFile.read(config, LocalIdSource.of(asked), false);
         if (asked.isPresent()) {

@@ -58,6 +58,19 @@ public final class DefaultPaths {
         return alone ? dataDir(folder) : dataDir(folder).resolve(fileName(self.value()));
     }
 
+    /** The folder that systemd keeps for the agent; the first one, where it keeps several. */
+    public static Optional<Path> stateDirectory() {
+        return Optional.ofNullable(System.getenv("STATE_DIRECTORY"))
+                .map(folders -> folders.split(":", 2)[0])
+                .filter(folder -> !folder.isEmpty())
+                .map(Path::of);
+    }
+
+    /** Folder in which an agent notes its paths. The content of the file has no effect on it. */
+    public static Path notesDir(Path file) {
+        return stateDirectory().orElseGet(() -> dataDir(FileAccess.folderOf(file)));
+    }
+
     /** Default for all servers of a file. */
     static Path dataDir(Path folder) {
         return dataDir(folder, SYSTEM_DATA);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.agent.cli.StoppedAgentFixture.Ended;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.disk.AgentPaths;
 import flip.agent.disk.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code flip release} beside a file that is refused: a promise that names what is held is enough.
@@ -165,5 +168,32 @@ class RefusedFileTest {
         assertThat(ended.out()).isEmpty();
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(host.done()).doesNotExist();
+    }
+
+    /** The agent ran with a data_dir of its own. An old state is still in the usual folder. */
+    private Path runWithOwnDataDir() throws IOException {
+        host.remember("flip1", List.of("192.168.0.1"), "lo0");
+        Path own = Files.move(host.data(), folder.resolve("own"));
+        host.remember("flip1", List.of("192.168.0.9"), "lo0");
+        new AgentPaths(file, "flip1", own, folder.resolve("plugins")).store(host.data());
+        return own;
+    }
+
+    /** A valid file misleads, too, if it names another data_dir by now. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theDataDirOfTheLastStartCounts(boolean isBroken) throws Exception {
+        Path own = runWithOwnDataDir();
+        Documented.in(folder, host.data());
+        if (isBroken) {
+            Files.writeString(file, "{");
+        }
+
+        Ended ended =
+                isBroken ? host.releaseAsService(file) : host.releaseAsService(file, "-n", "flip1");
+
+        assertThat(ended.out().get(0)).contains(own.toString());
+        assertThat(Files.readString(host.done())).startsWith("flip1 192.168.0.1 ").hasLineCount(1);
+        assertThat(ended.code()).isZero();
     }
 }
