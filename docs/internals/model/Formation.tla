@@ -9,6 +9,7 @@
 (*                                                                         *)
 (* What the model leaves out:                                              *)
 (* - Time, and so the wait for leases that were forgotten with a disk.     *)
+(* - Hearing a cluster, which also prevents a formation. A cut hides that. *)
 (* - Generations. A quorum lets in a server with a new disk in one step.   *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets

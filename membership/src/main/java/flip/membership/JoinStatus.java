@@ -64,7 +64,8 @@ final class JoinStatus {
 
     /**
      * Reason why this voter cannot agree to form a cluster. All founders must be reached, without a
-     * cluster and with the same file. And nobody may be there that was declared lost.
+     * cluster and with the same file. And nobody may be there that was declared lost, or that runs
+     * a cluster already.
      */
     Optional<String> formationObstacle(Moment now) {
         ClusterConfig file = self.knownConfigs().latest();
@@ -74,6 +75,12 @@ final class JoinStatus {
                     formed
                             + " belongs to a cluster already; this server is let in by a quorum of that, or its"
                             + " promise file is one of an older cluster");
+        }
+        Optional<ServerId> running = self.otherClusterMember(now);
+        if (running.isPresent()) {
+            return Optional.of(
+                    running.get()
+                            + " runs in a cluster with this key, so no second one is formed: copy its file here, or choose another key, and restart this agent");
         }
         String missing = founders(id -> !self.isReached(now, id));
         if (!missing.isEmpty()) {

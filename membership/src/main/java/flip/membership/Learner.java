@@ -127,8 +127,11 @@ final class Learner {
                 serverState != null
                         && serverState.identity() == self.stateTracker().current().identity();
         // A cluster with vacant seats may have fewer voters than the quorum of the file.
+        // An old file may lack the voters altogether.
+        boolean isFileOld =
+                self.otherClusterMember(now).isPresent() && view.isVoterOrVacant(self.id());
         boolean met =
-                (view.isRecovered() || view.isVacant(self.id()))
+                (isFileOld || view.isRecovered() || view.isVacant(self.id()))
                         && self.isQuorumActing(now, view, 0);
         return own || met || self.isQuorumIn(now, view.clusterId());
     }

@@ -89,6 +89,32 @@ record LocalServer(
                 Sets.difference(knownConfigs.latest().roster().voters(), lost));
     }
 
+    /**
+     * Finds a server that is no founder, and shows that a cluster exists already. It is unknown to
+     * the file, or has a lease. Its answer counts until a restart, because a later cut ends no
+     * cluster. An unproven message may be a recorded one, so it counts only for a while. Empty if
+     * this server has a cluster, or follows a recovery order.
+     */
+    Optional<ServerId> otherClusterMember(Moment now) {
+        if (knownView().isFormed() || !stateTracker.current().recovery().isNone()) {
+            return Optional.empty();
+        }
+        ImmutableSortedSet<ServerId> founders = founders();
+        return members.all().stream()
+                .filter(member -> !founders.contains(member.id()) && showsCluster(now, member))
+                .map(Member::id)
+                .findFirst();
+    }
+
+    private boolean showsCluster(Moment now, Member member) {
+        if (knownConfigs.latest().roster().find(member.id()).isPresent()) {
+            return member.current().isLeased();
+        }
+        return member.current().isProven()
+                ? member.current().clusterId() != 0
+                : member.heardAt().plus(longestBinding().multipliedBy(4)).isAfter(now);
+    }
+
     /** Formation that this server proposes, and the only one that it agrees to. */
     Change.Form forming() {
         ClusterConfig file = knownConfigs.latest();

@@ -120,6 +120,10 @@ final class MessageReceiver {
             // must hear that its cluster is gone.
             self.members().addUnlisted(header.sender());
         }
+        if (!self.knownView().isFormed() && header.clusterId() != 0) {
+            // The file may be from before the sender joined. No second cluster must form beside it.
+            self.members().addUnlisted(header.sender());
+        }
         Optional<Member> known = self.members().find(header.sender());
         if (known.isEmpty()) {
             effects.warn(

@@ -178,4 +178,42 @@ class ForeignClusterTest {
 
         assertThat(cluster.get("n").waitingFor().orElseThrow()).contains("another cluster");
     }
+
+    /** The voter a loses its disk, and has a file from the time when it was alone. */
+    private void loseADiskAndKeepAnOldFile() {
+        cluster.start("a", "b", "c").runFor(LONG).offers("a", TWELFTH);
+        cluster.runFor(LONG).crash("a").loseDisk("a").runFor(LONG);
+        cluster.file("a", Files.of(1, MembershipCluster.quick(), "a"));
+    }
+
+    @Test
+    void anEmptyDiskWithAnOldFileJoinsTheClusterThatItHears() {
+        loseADiskAndKeepAnOldFile();
+
+        cluster.start("a").runFor(LONG);
+
+        assertThat(cluster.get("a").view()).isEqualTo(cluster.get("b").view());
+        assertThat(cluster.isLeased("a")).isTrue();
+    }
+
+    @Test
+    void oneAnswerOfAClusterPreventsASecondOne() {
+        loseADiskAndKeepAnOldFile();
+
+        cluster.cutBoth("a", "c").start("a").runFor(LONG).cutBoth("a", "b").runFor(LONG);
+
+        assertThat(cluster.get("a").view().isFormed()).isFalse();
+        assertThat(cluster.get("a").waitingFor().orElseThrow()).startsWith("b runs in a cluster");
+    }
+
+    /** Such packets may be recorded ones, so they count only while they come. */
+    @Test
+    void aClusterThatIsOnlyHeardDelaysASecondOne() {
+        loseADiskAndKeepAnOldFile();
+
+        cluster.cut("a", "b").cut("a", "c").start("a").runFor(LONG);
+
+        assertThat(cluster.get("a").view().isFormed()).isFalse();
+        assertThat(cluster.crash("b", "c").runFor(LONG).isLeased("a")).isTrue();
+    }
 }
