@@ -307,11 +307,16 @@ public final class Membership {
         return configExchange.whyNot(now, next);
     }
 
-    /** Begins a recovery without the voters that an operator calls lost for good. */
-    public List<Effect> recover(Moment now, Set<ServerId> lost) {
+    /**
+     * Begins a recovery without the voters that an operator calls lost for good. The new epochs are
+     * higher than {@code above}.
+     */
+    public List<Effect> recover(Moment now, Set<ServerId> lost, long above) {
         return step(
                 now,
-                effects -> recoveryProtocol.begin(now, ImmutableSortedSet.copyOf(lost), effects));
+                effects ->
+                        recoveryProtocol.begin(
+                                now, ImmutableSortedSet.copyOf(lost), above, effects));
     }
 
     /** Reason why a recovery would be refused now; empty when there is none. */

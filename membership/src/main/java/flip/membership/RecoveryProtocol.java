@@ -77,6 +77,17 @@ final class RecoveryProtocol {
         if (!file().roster().voters().contains(self.id())) {
             return Optional.of(self.id() + " is no voter; run the command on a voter");
         }
+        Optional<ServerId> running =
+                self.otherClusterMember(now)
+                        .filter(
+                                id ->
+                                        self.isReached(now, id)
+                                                && self.members().current(id).isLeased());
+        if (running.isPresent()) {
+            return Optional.of(
+                    running.get()
+                            + " runs in a cluster with a quorum; copy its file here, and restart this agent");
+        }
         if (formerClusterIds().size() > RecoveryHistory.MAX_RECOVERIES) {
             return Optional.of(
                     "this cluster was recovered "
@@ -186,13 +197,15 @@ final class RecoveryProtocol {
     }
 
     /** Takes an operator's order. */
-    void begin(Moment now, ImmutableSortedSet<ServerId> lost, Effects effects) {
+    void begin(Moment now, ImmutableSortedSet<ServerId> lost, long above, Effects effects) {
         Optional<String> refusal = refusal(now, lost);
         if (refusal.isPresent()) {
             failed(refusal.get(), effects);
             return;
         }
-        order = new RecoveryOrder(lost, formerClusterIds(), epoch(), self.longestBinding());
+        order =
+                new RecoveryOrder(
+                        lost, formerClusterIds(), Math.max(epoch(), above), self.longestBinding());
         ask(now, Phase.ASKING, effects);
     }
 
@@ -268,8 +281,19 @@ final class RecoveryProtocol {
 
     private void follow(RecoveryOrder recovery) {
         outcome = "agreed: the cluster is formed anew without " + names(recovery.lost());
-        if (!self.stateTracker().current().recovery().isSameOrder(recovery)) {
+        if (self.stateTracker().current().recovery().isSameOrder(recovery)) {
+            raise(recovery);
+        } else {
             followed = Optional.of(recovery);
+        }
+    }
+
+    /** Takes the bounds of a repeated order. The operator may have named a higher epoch. */
+    private void raise(RecoveryOrder repeated) {
+        RecoveryOrder stored = self.stateTracker().current().recovery();
+        if (stored.isSameOrder(repeated)) {
+            self.stateTracker()
+                    .recovery(stored.atLeast(repeated.epoch(), repeated.longestBinding()));
         }
     }
 
@@ -302,6 +326,8 @@ final class RecoveryProtocol {
                 return; // The sender repeats an order that still stands.
             }
             follow(asked.atLeast(epoch(), self.longestBinding()));
+        } else if (refusal.isEmpty()) {
+            raise(asked);
         }
         effects.send(
                 from,

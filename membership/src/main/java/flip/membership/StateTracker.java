@@ -130,6 +130,23 @@ final class StateTracker {
                         current.candidateText()));
     }
 
+    /** Replaces the recovery order that this server follows. */
+    void recovery(RecoveryOrder order) {
+        change(
+                new PersistentState(
+                        current.identity(),
+                        current.incarnation(),
+                        current.sequenceLimit(),
+                        current.knownView(),
+                        current.promised(),
+                        current.acceptedBallot(),
+                        current.accepted(),
+                        current.configurationText(),
+                        current.candidateText(),
+                        current.possibleHoldings(),
+                        order));
+    }
+
     void promised(Ballot ballot) {
         change(with(current.knownView(), ballot, current.acceptedBallot(), current.accepted()));
     }

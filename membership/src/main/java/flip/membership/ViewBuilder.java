@@ -84,7 +84,10 @@ final class ViewBuilder {
         RecoveryHistory recoveryHistory =
                 recovery.isNone()
                         ? RecoveryHistory.NONE
-                        : new RecoveryHistory(recovery.formerClusterIds(), recovery.lost())
+                        : new RecoveryHistory(
+                                        recovery.formerClusterIds(),
+                                        recovery.epoch(),
+                                        recovery.lost())
                                 .withVacant(
                                         Sets.intersection(
                                                 recovery.lost(), configuration.roster().voters()));

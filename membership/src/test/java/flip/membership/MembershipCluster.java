@@ -233,7 +233,11 @@ final class MembershipCluster {
     }
 
     void recover(String process, String... lost) {
-        perform(process, get(process).recover(now, Files.ids(lost)));
+        recover(process, 0, lost);
+    }
+
+    void recover(String process, long above, String... lost) {
+        perform(process, get(process).recover(now, Files.ids(lost), above));
     }
 
     void leave(String process) {

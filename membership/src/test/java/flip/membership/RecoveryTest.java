@@ -7,6 +7,8 @@ import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Recovery: an operator states that voters are lost for good, and a new cluster goes on without
@@ -268,5 +270,43 @@ final class RecoveryTest {
         View view = cluster.get("a").view();
         assertThat(view.configVersion().version()).isEqualTo(2);
         assertThat(view.recoveryHistory().vacant()).isEmpty();
+    }
+
+    @Test
+    void anEmptyDiskGoesOnAboveTheNamedEpoch() {
+        MembershipCluster cluster = formed("a", "b", "c");
+        cluster.crash("a", "b", "c").loseDisk("a").start("a").runFor(SECOND);
+
+        cluster.recover("a", 500, "b", "c");
+
+        assertThat(cluster.runFor(SECOND).get("a").view().epoch()).isGreaterThan(500);
+    }
+
+    @Test
+    void aRepeatedOrderRaisesTheEpochOfThoseThatFollowAlready() {
+        MembershipCluster cluster =
+                recoveryWithout(
+                        it -> it instanceof Message.RecoveryAnswered answer && answer.ordered());
+        cluster.release().lose(it -> it.message().body() instanceof Message.Prepare);
+        cluster.recover("a", "c", "d", "e");
+
+        cluster.runFor(SECOND).recover("b", 5_000_000, "c", "d", "e");
+        cluster.runFor(SECOND).heal().runFor(SECOND.multipliedBy(5));
+
+        assertThat(cluster.get("a").view().epoch()).isGreaterThan(5_000_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void ofTwoRecoveriesTheOneWithTheHigherEpochsWins(String later) {
+        MembershipCluster cluster = formed("a", "b", "c");
+        String earlier = later.equals("a") ? "b" : "a";
+        cluster.crash("c").cutBoth("a", "b").runFor(SECOND).recover(earlier, later, "c");
+        cluster.runFor(SECOND).recover(later, 5_000_000, earlier, "c");
+
+        cluster.runFor(SECOND).heal().runFor(SECOND.multipliedBy(5));
+
+        assertThat(cluster.get("a").view()).isEqualTo(cluster.get("b").view());
+        assertThat(cluster.get("a").view().epoch()).isGreaterThan(5_000_000);
     }
 }

@@ -95,8 +95,11 @@ public sealed interface Event {
     /** An operator proposes a document, which was made from revision {@code base}. */
     record Propose(long base, String text) implements Event {}
 
-    /** An operator states that these voters are lost for good. */
-    record Recover(ImmutableSortedSet<ServerId> lost) implements Event {}
+    /**
+     * An operator states that these voters are lost for good. The new epochs are higher than {@code
+     * above}.
+     */
+    record Recover(ImmutableSortedSet<ServerId> lost, long above) implements Event {}
 
     /** An operator wants this server to hand everything over, and to leave. */
     record Leave() implements Event {}

@@ -156,7 +156,7 @@ public final class Node {
             read(order.text(), world)
                     .ifPresent(next -> effects.addAll(membership.propose(now, next, order.base())));
         } else if (event instanceof Event.Recover recover) {
-            effects.addAll(membership.recover(now, recover.lost()));
+            effects.addAll(membership.recover(now, recover.lost(), recover.above()));
         } else if (event instanceof Event.Leave) {
             leave(now);
         } else {

@@ -25,9 +25,10 @@ public interface AdminService {
      * Takes an operator's recovery order, and reports its state right after.
      *
      * @param lost voters that are lost for good
+     * @param above highest epoch that the operator knows of; 0 for none
      * @throws IllegalArgumentException when an id cannot be a server's
      */
-    RecoveryReport recover(List<String> lost);
+    RecoveryReport recover(List<String> lost, long above);
 
     /** Reports the state of the latest recovery order. */
     RecoveryReport recovery();

@@ -56,6 +56,12 @@ final class RecoverCommand implements Callable<Integer> {
     private List<String> lost = List.of();
 
     @Option(
+            names = "--above",
+            paramLabel = "EPOCH",
+            description = "Go on above this epoch: the highest FLIP_EPOCH that anything has seen.")
+    private long above;
+
+    @Option(
             names = "--yes",
             description = "Do not ask. Only after all that the question demands has been done.")
     private boolean yes;
@@ -76,13 +82,15 @@ final class RecoverCommand implements Callable<Integer> {
     public Integer call() throws CliException, IOException, InterruptedException {
         RecoveryReport before = client.get(PATH).as(RecoveryReport::fromJson);
         words().forEach(spec.commandLine().getOut()::println);
+        epochWarning(before).forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
         if (!yes && !isAnswered()) {
             throw new CliException(
                     ExitCode.FAILED,
                     "these are not the names of the lost voters: nothing was done");
         }
-        AdminClient.Response said = client.post(PATH, new Gson().toJson(Map.of("lost", lost)));
+        AdminClient.Response said =
+                client.post(PATH, new Gson().toJson(Map.of("lost", lost, "above", above)));
         if (!said.isTaken()) {
             throw new CliException(ExitCode.FAILED, "refused: " + said.errorMessage());
         }
@@ -105,6 +113,19 @@ final class RecoverCommand implements Callable<Integer> {
                 "    have had longer ones while the others were cut off, wait for those.",
                 "The other servers release everything. They take it again after the longest ping_timeout + guard",
                 "that they know of.");
+    }
+
+    private List<String> epochWarning(RecoveryReport before) {
+        if (above > 0) {
+            return List.of("FLIP_EPOCH will go on above " + above + ".");
+        }
+        return List.of(
+                "flip cannot know the last FLIP_EPOCH"
+                        + (before.clusterId().matches("0+")
+                                ? ", because this data_dir is in no cluster."
+                                : " if there was another recovery without this server."),
+                "It goes on above this host's time in milliseconds. That is too low after a wrong clock or an earlier --above.",
+                "If you use it as a fencing token, name the highest one that was seen: --above EPOCH.");
     }
 
     /** Asks for the names of the lost voters, which nobody types by mistake. */

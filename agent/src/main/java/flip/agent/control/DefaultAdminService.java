@@ -181,7 +181,9 @@ public final class DefaultAdminService implements AdminService {
     }
 
     @Override
-    public RecoveryReport recover(List<String> lost) {
+    public RecoveryReport recover(List<String> lost, long above) {
+        // No disk here may know the last epoch. But epochs grow more slowly than milliseconds.
+        long floor = Math.max(above, System.currentTimeMillis());
         ImmutableSortedSet<ServerId> ids =
                 lost.stream()
                         .map(ServerId::new)
@@ -193,7 +195,8 @@ public final class DefaultAdminService implements AdminService {
                         return RecoveryReport.refused(refusal.get());
                     }
                     // In a task of its own: an error in a step must stop the agent.
-                    present.node().execute(() -> present.node().dispatch(new Event.Recover(ids)));
+                    present.node()
+                            .execute(() -> present.node().dispatch(new Event.Recover(ids, floor)));
                     return RecoveryReport.of("the order was taken", present.node().status());
                 });
     }

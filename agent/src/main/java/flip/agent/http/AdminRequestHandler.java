@@ -12,6 +12,7 @@ import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.os.TextSanitizer;
+import flip.membership.protocol.RecoveryOrder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -70,7 +71,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
     private record Failure(String code, String message, String path) {}
 
     /** Body of a request to recover. */
-    private record RecoverRequest(@Nullable List<String> lost) {}
+    private record RecoverRequest(@Nullable List<String> lost, long above) {}
 
     private record Response(HttpResponseStatus status, String type, ByteBuf body) {
         static Response json(HttpResponseStatus status, String json) {
@@ -267,7 +268,16 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     /** Needs no check of its own: only the owner of the agent may open this socket. */
     private Response recover(String body) {
-        RecoveryReport report = source.recover(lost(body));
+        List<String> lost = lost(body);
+        long above = GSON.fromJson(body, RecoverRequest.class).above();
+        if (above < 0 || above > RecoveryOrder.MAX_FLOOR) {
+            throw new IllegalArgumentException(
+                    "above must be an epoch from 0 to "
+                            + RecoveryOrder.MAX_FLOOR
+                            + ", not "
+                            + above);
+        }
+        RecoveryReport report = source.recover(lost, above);
         return report.state().equals(RecoveryReport.REFUSED)
                 ? Response.failure(HttpResponseStatus.CONFLICT, "refused", report.detail(), RECOVER)
                 : Response.json(HttpResponseStatus.ACCEPTED, report.toJson());

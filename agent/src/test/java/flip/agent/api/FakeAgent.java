@@ -54,7 +54,7 @@ public interface FakeAgent extends AdminService {
     }
 
     @Override
-    default RecoveryReport recover(List<String> lost) {
+    default RecoveryReport recover(List<String> lost, long above) {
         throw new AssertionError("nobody asks for a recovery");
     }
 

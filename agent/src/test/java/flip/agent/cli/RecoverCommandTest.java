@@ -29,6 +29,7 @@ class RecoverCommandTest {
     @TempDir private Path folder;
 
     private final List<List<String>> said = new ArrayList<>();
+    private final List<Long> floors = new ArrayList<>();
 
     private record Ended(int code, String out, String err) {}
 
@@ -43,8 +44,9 @@ class RecoverCommandTest {
         Queue<RecoveryReport> left = new ArrayDeque<>(List.of(reports));
         return new FakeAgent() {
             @Override
-            public RecoveryReport recover(List<String> lost) {
+            public RecoveryReport recover(List<String> lost, long above) {
                 said.add(lost);
+                floors.add(above);
                 return lost.contains("here")
                         ? RecoveryReport.refused("here was heard 5 ms ago")
                         : ASKING;
@@ -152,5 +154,17 @@ class RecoverCommandTest {
         assertThat(RecoverCommand.isAnswer("b", List.of("b", "c"))).isFalse();
         assertThat(RecoverCommand.isAnswer("yes", List.of("b"))).isFalse();
         assertThat(RecoverCommand.isAnswer("", List.of("b"))).isFalse();
+    }
+
+    @Test
+    void anUnknownEpochIsMentionedAndCanBeNamed() throws Exception {
+        Ended silent = flip(agent(forming(""), AFTER), "--lost", "b", "--yes");
+        Ended named = flip(agent(BEFORE, AFTER), "--lost", "b", "--yes", "--above", "1000036");
+        Ended wrong = flip(agent(BEFORE), "--lost", "b", "--yes", "--above", "" + Long.MAX_VALUE);
+
+        assertThat(silent.out()).contains("cannot know the last FLIP_EPOCH, because", "--above");
+        assertThat(named.out()).contains("above 1000036");
+        assertThat(wrong.err()).contains("above must be an epoch from 0 to");
+        assertThat(floors).containsExactly(0L, 1_000_036L);
     }
 }

@@ -245,7 +245,7 @@ class ReplayTest {
                         new Event.ClockJumped(),
                         new Event.ConfigRead(text),
                         new Event.Recover(
-                                ImmutableSortedSet.of(new ServerId("b+%41"), new ServerId("d"))),
+                                ImmutableSortedSet.of(new ServerId("b+%41"), new ServerId("d")), 7),
                         new Event.Leave());
 
         for (Event event : events) {

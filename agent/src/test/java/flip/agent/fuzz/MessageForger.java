@@ -276,6 +276,7 @@ final class MessageForger {
                 choices.once(4)
                         ? new RecoveryHistory(
                                 formers(known),
+                                7,
                                 ImmutableSortedSet.copyOf(list(2, () -> choices.of(NAMES))))
                         : known.recoveryHistory());
     }

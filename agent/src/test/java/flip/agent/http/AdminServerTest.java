@@ -68,7 +68,7 @@ class AdminServerTest {
         }
 
         @Override
-        public RecoveryReport recover(List<String> lost) {
+        public RecoveryReport recover(List<String> lost, long above) {
             return lost.contains("here")
                     ? RecoveryReport.refused("here was heard 5 ms ago")
                     : new RecoveryReport(RecoveryReport.ASKING, "asks " + lost, "");

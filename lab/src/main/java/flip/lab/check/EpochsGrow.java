@@ -10,7 +10,10 @@ import flip.membership.protocol.View;
 import java.util.Comparator;
 import java.util.TreeMap;
 
-/** I2: the epochs that a server acts on only grow within one cluster, across restarts too. */
+/**
+ * I2: the epochs that a server acts on only grow within one cluster, across restarts too. Those of
+ * a recovered cluster are above all that the clusters before it had chosen.
+ */
 final class EpochsGrow implements Invariant {
     private record Memory(ServerId server, long identity, long clusterId)
             implements Comparable<Memory> {
@@ -28,6 +31,7 @@ final class EpochsGrow implements Invariant {
     private final GroundTruth truth;
     private final TreeMap<Memory, Long> actedOn = new TreeMap<>();
     private final TreeMap<ServerId, Boolean> fresh = new TreeMap<>();
+    private final TreeMap<Long, Long> highestByCluster = new TreeMap<>();
 
     EpochsGrow(GroundTruth truth) {
         this.truth = truth;
@@ -65,6 +69,19 @@ final class EpochsGrow implements Invariant {
                             + before
                             + " and remembers only "
                             + persistentState.knownView().epoch());
+        }
+    }
+
+    @Override
+    public void chosen(ChosenView choice) {
+        View view = choice.view();
+        highestByCluster.merge(view.clusterId(), view.epoch(), Math::max);
+        for (long former : view.recoveryHistory().formerClusterIds()) {
+            long before = highestByCluster.getOrDefault(former, 0L);
+            if (view.epoch() <= before) {
+                throw new Violation(
+                        "I2", "a recovery went from epoch " + before + " to " + view.epoch());
+            }
         }
     }
 

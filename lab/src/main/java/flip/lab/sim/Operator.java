@@ -162,7 +162,7 @@ final class Operator {
         for (int time = 0; time < times; time++) {
             SimHost host = cluster.host(kept.get(random.nextInt(kept.size())));
             Set<ServerId> named = Sets.intersection(lost, votersKnownTo(host.id()));
-            host.deliver(new Event.Recover(ImmutableSortedSet.copyOf(named)));
+            host.deliver(new Event.Recover(ImmutableSortedSet.copyOf(named), 0));
         }
     }
 

@@ -33,6 +33,7 @@ class RecoverTest {
         fixture.awaitTable(ClusterExtension.NOBODY_HAS_ANY);
         // How long a crashed machine takes to be gone is not the question here.
         long begin = System.nanoTime();
+        long beginMillis = System.currentTimeMillis();
         wipe("flip1");
         wipe("flip2");
 
@@ -44,6 +45,8 @@ class RecoverTest {
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitAnswer(SECOND, "flip");
         assertThat(clusterId("flip")).isNotEqualTo(clusterId);
+        assertThat(AgentStatus.ask(fixture.agents().socket("flip")).json().get("epoch").getAsLong())
+                .isGreaterThan(beginMillis);
         fixture.bootAndStart("flip1");
         fixture.bootAndStart("flip2");
         fixture.awaitAllUp();

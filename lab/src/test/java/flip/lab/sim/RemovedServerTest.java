@@ -122,7 +122,7 @@ class RemovedServerTest {
         others().forEach(other -> stage.host(other.value()).file(SimConfigCodec.write(without)));
         lost.forEach(stage.cluster()::turnOff);
         stage.run(BOUND.toMillis());
-        stage.host("a").deliver(new Event.Recover(ImmutableSortedSet.copyOf(lost)));
+        stage.host("a").deliver(new Event.Recover(ImmutableSortedSet.copyOf(lost), 0));
         stage.settle(ImmutableList.of(new ServerId("a")));
         lost.forEach(stage.cluster()::turnOn);
         stage.settle(others());

@@ -31,7 +31,7 @@ class SimRecoveryTest {
                 Arrays.stream(lost)
                         .map(ServerId::new)
                         .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
-        stage.host(on).deliver(new Event.Recover(ids));
+        stage.host(on).deliver(new Event.Recover(ids, 0));
     }
 
     private static List<ServerId> ids(String letters) {

@@ -11,16 +11,17 @@ import java.util.Set;
  *
  * @param formerClusterIds ids of the clusters that this one replaces, oldest first; 0 stands for a
  *     cluster that was never formed
+ * @param baseEpoch epoch above which the last recovery began; 0 without one
  * @param vacant lost and new voters; each votes after it is admitted
  */
 public record RecoveryHistory(
-        ImmutableList<Long> formerClusterIds, ImmutableSortedSet<ServerId> vacant) {
+        ImmutableList<Long> formerClusterIds, long baseEpoch, ImmutableSortedSet<ServerId> vacant) {
     /** Most recoveries of one cluster, so that a view stays small. */
     public static final int MAX_RECOVERIES = 64;
 
     /** History of a cluster that was never recovered. */
     public static final RecoveryHistory NONE =
-            new RecoveryHistory(ImmutableList.of(), ImmutableSortedSet.of());
+            new RecoveryHistory(ImmutableList.of(), 0, ImmutableSortedSet.of());
 
     public RecoveryHistory {
         if (formerClusterIds.size() > MAX_RECOVERIES) {
@@ -39,13 +40,14 @@ public record RecoveryHistory(
 
     /** Returns this history with these vacant seats, and no others. */
     public RecoveryHistory withVacant(Set<ServerId> seats) {
-        return new RecoveryHistory(formerClusterIds, ImmutableSortedSet.copyOf(seats));
+        return new RecoveryHistory(formerClusterIds, baseEpoch, ImmutableSortedSet.copyOf(seats));
     }
 
     /** Returns this history without the vacant seat of this voter, which is back. */
     public RecoveryHistory without(ServerId voter) {
         return new RecoveryHistory(
                 formerClusterIds,
+                baseEpoch,
                 ImmutableSortedSet.copyOf(Sets.difference(vacant, ImmutableSet.of(voter))));
     }
 }

@@ -28,6 +28,9 @@ public record RecoveryOrder(
      */
     public static final long EPOCH_GAP = 1_000_000;
 
+    /** Highest epoch that an operator may name. Later ones stay exact as JSON numbers. */
+    public static final long MAX_FLOOR = 1_000_000_000_000_000L;
+
     public boolean isNone() {
         return lost.isEmpty();
     }

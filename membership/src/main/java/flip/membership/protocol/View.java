@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -230,17 +231,19 @@ public record View(
 
     /**
      * Returns whether this cluster replaces the other one by a recovery order. Two orders may be
-     * given apart from each other at the same time. Then the cluster with more recoveries wins, or
-     * else the one with the higher id. So all servers choose the same one.
+     * given apart from each other at the same time. Then the cluster that began at the higher epoch
+     * wins, so that fencing tokens grow. Next count more recoveries, then the higher id. So all
+     * servers choose the same one.
      */
     public boolean succeeds(View other) {
-        int recoveries = lineage().size();
-        int otherRecoveries = other.lineage().size();
+        Comparator<View> rank =
+                Comparator.<View>comparingLong(view -> view.recoveryHistory.baseEpoch())
+                        .thenComparingInt(view -> view.lineage().size())
+                        .thenComparingLong(View::clusterId);
         return clusterId != other.clusterId()
                 // The id 0 stands for no cluster, so it is no common origin.
                 && lineage().stream().anyMatch(id -> id != 0 && other.lineage().contains(id))
-                && (recoveries > otherRecoveries
-                        || (recoveries == otherRecoveries && clusterId > other.clusterId()));
+                && rank.compare(this, other) > 0;
     }
 
     /** Returns whether a recovery order put this cluster in the place of that one, which ran. */

@@ -54,11 +54,16 @@ public final class RecoveryCodec {
 
     static void writeHistory(WireWriter out, RecoveryHistory recoveryHistory) {
         CLUSTER_IDS.write(out, recoveryHistory.formerClusterIds());
+        out.number(recoveryHistory.baseEpoch());
         IDS.write(out, recoveryHistory.vacant());
     }
 
     static RecoveryHistory readHistory(WireReader in) throws WireException {
-        RecoveryHistory history = new RecoveryHistory(CLUSTER_IDS.read(in), readIds(in));
+        RecoveryHistory history =
+                new RecoveryHistory(
+                        CLUSTER_IDS.read(in),
+                        in.number("the base epoch of a recovery"),
+                        readIds(in));
         if (history.equals(RecoveryHistory.NONE)) {
             throw in.refusal("a history must name a former cluster or a vacant seat");
         }

@@ -135,7 +135,7 @@ final class RandomMessages {
     private RecoveryHistory recoveryHistory() {
         return random.nextInt(4) != 0
                 ? RecoveryHistory.NONE
-                : new RecoveryHistory(formers(), ImmutableSortedSet.copyOf(list(3, this::id)));
+                : new RecoveryHistory(formers(), 7, ImmutableSortedSet.copyOf(list(3, this::id)));
     }
 
     private PossibleHoldings possibleHoldings() {

@@ -136,7 +136,7 @@ public final class Samples {
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(),
                 new RecoveryHistory(
-                        ImmutableList.of(0x1122334455667788L), ImmutableSortedSet.of(FLIP1)));
+                        ImmutableList.of(0x1122334455667788L), 7, ImmutableSortedSet.of(FLIP1)));
     }
 
     /** State of a server that follows a recovery order. */
