@@ -10,7 +10,6 @@ import flip.agent.api.CommandRequest;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
-import flip.agent.api.StatusReport.Health;
 import flip.agent.os.TextSanitizer;
 import flip.membership.protocol.RecoveryOrder;
 import io.netty.buffer.ByteBuf;
@@ -240,8 +239,10 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
     }
 
     private static Response health(StatusReport report) {
+        // Not by the verdict: for one missing datum, a load balancer would drop every server.
+        boolean hasQuorum = report.epoch() > 0 && report.quorum().have() >= report.quorum().need();
         return Response.json(
-                okIf(report.health() != Health.CRITICAL),
+                okIf(hasQuorum),
                 GSON.toJson(Map.of("health", report.health(), "problems", report.problems())));
     }
 

@@ -30,7 +30,7 @@ public final class Reports {
                 7,
                 7,
                 0,
-                new StatusReport.Quorum(2, 2, 3),
+                new StatusReport.Quorum(2, health == Health.CRITICAL ? 1 : 2, 3),
                 0,
                 new StatusReport.Lease(true, 1_234),
                 "",
