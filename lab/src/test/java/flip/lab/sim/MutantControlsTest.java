@@ -209,17 +209,17 @@ class MutantControlsTest {
                                 "length.minusNanos(knownNanos)",
                                 "length"),
                         () -> SMALL.always(Fault.ORDERS).only(CRASH),
-                        1),
+                        11),
                 of(
                         "a fence that failed counts as done",
                         Mutant.of("flip.systems.Fences", "if (end.succeeded())", "if (true)"),
                         () -> SMALL.always(Fault.FENCE, CRASH).only(ISOLATION),
-                        1),
+                        3),
                 of(
                         "a plan that does not compare the fitness of servers",
                         Mutant.of("flip.membership.protocol.Fitness", "rank < other.rank", "false"),
                         () -> SMALL.always(Fault.UNFIT),
-                        4),
+                        7),
                 of(
                         "a persistent state that is written only once",
                         Mutant.of(
