@@ -50,5 +50,8 @@ public sealed interface Effect {
     /** Stop with an error, because another machine has the id of this server. */
     record Halt(String reason) implements Effect {}
 
+    /** Take the link report of another server. It has passed the checks for replays. */
+    record LinkReported(ServerId from, Message.LinkReport report) implements Effect {}
+
     record Note(Notice notice) implements Effect {}
 }

@@ -362,6 +362,11 @@ public final class Membership {
         return step(now, effects -> dispatcher.sendToAll(new Message.Contacts(contacts), effects));
     }
 
+    /** Tells another server whom this one hears on a network segment. */
+    public List<Effect> reportLink(Moment now, ServerId to, Message.LinkReport report) {
+        return step(now, effects -> effects.send(to, report));
+    }
+
     /** Adds the header to a message that is sent now, to another server. */
     public Message addHeader(Moment now, ServerId to, Message.Body body) {
         return messageBuilder.build(now, to, body);

@@ -116,6 +116,8 @@ final class MessageDispatcher {
                                 request.exclusions(),
                                 request.conditions());
             }
+        } else if (body instanceof Message.LinkReport report) {
+            effects.add(new Effect.LinkReported(header.sender(), report));
         } else if (body instanceof Message.Contacts contacts) {
             effects.note(new Notice.ContactsHeard(contacts.text()));
         } else if (body instanceof Message.RecoveryAsked asked) {

@@ -64,6 +64,9 @@ public sealed interface Event {
     /** A try of one of {@link Node#dueFences} has ended. */
     record FenceEnded(Fence fence, boolean succeeded) implements Event {}
 
+    /** A round of link probes is over. An interface that is not listed is not probed any more. */
+    record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}
+
     /** This host knows neighbours or clients that the other servers should know, too. */
     record ContactsFound(String text) implements Event {}
 

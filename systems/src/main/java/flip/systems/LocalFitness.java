@@ -28,6 +28,9 @@ final class LocalFitness {
     /** Whether this server lost its data, and they do not return yet. */
     private boolean waiting;
 
+    /** Whether an operator ordered the failback although this server is not heard. */
+    private boolean forced;
+
     private Moment failbackAt = Moment.FOREVER;
 
     /** Moment at which {@link #standby} changes although no server is better or worse. */
@@ -51,17 +54,24 @@ final class LocalFitness {
         return health;
     }
 
-    /** Ends the wait for the failback. */
-    void failback() {
+    /** Ends each wait for the failback, on an operator's order. */
+    void forceFailback() {
+        forced = true;
+        failback();
+    }
+
+    private void failback() {
         waiting = false;
         failbackAt = Moment.FOREVER;
     }
 
     /** Returns the condition that this server wants in the view. */
-    HealthCondition update(Moment now, Plan plan, Standing standing) {
+    HealthCondition update(Moment now, Plan plan, Standing standing, Links.Verdict link) {
+        SystemSpec spec = plan.systems().get(system);
+        health.linkChecked(spec == null ? HealthCondition.FIT : condition(link, spec));
         HealthCondition worst = health.update(now, () -> plan.owners(system).contains(self));
         Fitness checked = worst.fitness();
-        SystemSpec spec = plan.systems().get(system);
+
         Moment tieEndedAt = tieEndsAt;
         tieEndsAt = Moment.FOREVER;
         if (spec == null || !spec.servers().contains(self)) {
@@ -69,20 +79,43 @@ final class LocalFitness {
             return HealthCondition.FIT;
         }
         updateWaiting(now, plan, spec.supervision().failback(), standing, checked);
-        Fitness fitness = checked == Fitness.FIT && waiting ? Fitness.WAITING : checked;
+        boolean silent =
+                link.state() == Link.State.SILENT
+                        || (link.state() == Link.State.UNKNOWN && standing != Standing.NEW);
+        forced &= silent;
+        // An owner keeps its data: the dead port may be that of the other server.
+        boolean unheard =
+                silent
+                        && !forced
+                        && !(standing == Standing.UP && plan.owners(system).contains(self));
+        Fitness fitness =
+                checked == Fitness.FIT && (waiting || unheard) ? Fitness.WAITING : checked;
         if (fitness == Fitness.FIT) {
             standby = false;
             return HealthCondition.FIT;
         }
         if (standing != Standing.UP) {
-            standby = waiting || fitness != Fitness.FALLING;
+            standby = waiting || unheard || fitness != Fitness.FALLING;
         } else if (fitness.isDecided()) {
             decide(now, plan, spec, fitness, tieEndedAt);
         } else {
             standby |= !plan.owners(system).contains(self);
         }
-        String why = fitness == Fitness.WAITING ? failbackWords(spec) : worst.reason();
+        String why = worst.reason();
+        if (fitness == Fitness.WAITING) {
+            why = unheard ? link.reason() : failbackWords(spec);
+        }
         return new HealthCondition(fitness, why, standby);
+    }
+
+    private static HealthCondition condition(Links.Verdict link, SystemSpec spec) {
+        if (link.state() != Link.State.DEAD) {
+            return HealthCondition.FIT;
+        }
+        // Only the probes may be lost. That must not leave the data on no server.
+        Fitness fitness =
+                spec.supervision().releasesWhenAllFail() ? Fitness.AVOIDED : Fitness.UNFIT;
+        return new HealthCondition(fitness, link.reason(), false);
     }
 
     private void updateWaiting(

@@ -139,6 +139,8 @@ public final class Node {
             reported.reports().forEach(each -> handle(now, each, world));
         } else if (event instanceof Event.ContactsFound contacts) {
             effects.addAll(membership.shareContacts(now, contacts.text()));
+        } else if (event instanceof Event.LinksProbed probed) {
+            linksProbed(now, probed.results());
         } else if (event instanceof Event.Contested contested) {
             reconciler.contested(now, contested, snapshot(now));
         } else if (event instanceof Event.DriverReady ready) {
@@ -161,6 +163,18 @@ public final class Node {
             leave(now);
         } else {
             reconciler.reported(now, event);
+        }
+    }
+
+    private void linksProbed(Moment now, List<LinkProbe> results) {
+        reconciler.linksProbed(results, view().isUp(self) && leaseUntil().isAfter(now));
+        for (ServerId other : membership.members(now).keySet()) {
+            if (!other.equals(self) && view().isUp(other)) {
+                reconciler
+                        .links()
+                        .takeReports(other)
+                        .forEach(it -> effects.addAll(membership.reportLink(now, other, it)));
+            }
         }
     }
 
@@ -209,6 +223,8 @@ public final class Node {
             end(nodeExit, "starts anew: " + anew.reason(), world);
         } else if (effect instanceof Effect.Halt halt) {
             end(new NodeExit.Halted(halt.reason()), "halts: " + halt.reason(), world);
+        } else if (effect instanceof Effect.LinkReported link) {
+            reconciler.links().received(link.from(), link.report());
         } else if (effect instanceof Effect.Note note) {
             world.publish(note.notice());
         }
@@ -416,6 +432,11 @@ public final class Node {
                 .map(Holding::configuredDatum)
                 .filter(reconciler.desiredState()::isOutdated)
                 .isPresent();
+    }
+
+    /** Sentences about interfaces on which this server is not heard, for an unknown reason. */
+    public List<String> linkProblems() {
+        return reconciler.links().problems();
     }
 
     /** Plan that is in force. */

@@ -43,6 +43,7 @@ final class Reconciler {
     private final Settlement settlement;
     private final RunResults results;
     private final Fences fences;
+    private final Links links = new Links();
     private final WantedExclusions wantedExclusions;
     private final List<Action> actions = new ArrayList<>();
 
@@ -130,7 +131,7 @@ final class Reconciler {
         for (String system : plan.systemNames()) {
             if (before.view().isFormed()
                     && plan.revision().hasFailbackSince(before.revision(), system)) {
-                wantedExclusions.fitness(system).failback();
+                wantedExclusions.fitness(system).forceFailback();
                 wantedExclusions.fitness(system).health().endPenalty();
                 pendingGroups.forgetFailures(system);
                 rollbacks.retry(system);
@@ -203,6 +204,12 @@ final class Reconciler {
         }
     }
 
+    void linksProbed(List<LinkProbe> results, boolean member) {
+        if (links.probed(results, member)) {
+            trigger.change();
+        }
+    }
+
     /** Takes the claim of a rival to a datum. */
     void contested(Moment now, Event.Contested claim, MembershipSnapshot snapshot) {
         DatumName name = new DatumName(claim.system(), claim.datum());
@@ -261,7 +268,8 @@ final class Reconciler {
                     .map(Action.ReportProgress::new)
                     .ifPresent(actions::add);
             boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
-            Moment wakeAt = leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up);
+            Moment wakeAt =
+                    leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up, links);
             if (wantedExclusions.update(now, swept, fences.reported())) {
                 // Before the next incarnation begins, which must know its exclusions.
                 int released = actions.indexOf(new Action.ReportReleased());
@@ -451,6 +459,10 @@ final class Reconciler {
 
     List<String> healthProblems() {
         return wantedExclusions.healthProblems();
+    }
+
+    Links links() {
+        return links;
     }
 
     Fences fences() {

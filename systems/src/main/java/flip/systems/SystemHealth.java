@@ -19,6 +19,7 @@ final class SystemHealth {
 
     private final FlapDamping damping = new FlapDamping();
     private HealthCondition host = HealthCondition.FIT;
+    private HealthCondition link = HealthCondition.FIT;
     private HealthCondition penalty = HealthCondition.FIT;
     private Moment penaltyEndsAt = Moment.FOREVER;
     private boolean hasFailed;
@@ -49,6 +50,10 @@ final class SystemHealth {
         HealthCondition before = state.condition();
         state.tried(result.failure());
         return !state.condition().equals(before);
+    }
+
+    void linkChecked(HealthCondition finding) {
+        link = finding;
     }
 
     void hostChecked(Event.Checked finding) {
@@ -105,6 +110,7 @@ final class SystemHealth {
     }
 
     private Stream<HealthCondition> findings() {
-        return Stream.concat(Stream.of(host), checks.values().stream().map(CheckState::condition));
+        return Stream.concat(
+                Stream.of(host, link), checks.values().stream().map(CheckState::condition));
     }
 }

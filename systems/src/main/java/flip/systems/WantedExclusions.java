@@ -74,7 +74,7 @@ final class WantedExclusions {
      * Decides what the fitness of this server means under the present plan. Returns when that is
      * due again.
      */
-    Moment weighFitness(Moment now, boolean up) {
+    Moment weighFitness(Moment now, boolean up, Links links) {
         // A voter with a new disk remembers nothing, but it has begun a generation.
         boolean isNew = holdings.isForeignPossible() && desiredState.view().generation() <= 1;
         Standing absent = isNew ? Standing.NEW : Standing.RETURNING;
@@ -83,7 +83,12 @@ final class WantedExclusions {
         Moment wake = Moment.FOREVER;
         for (Map.Entry<String, LocalFitness> each : fitness.entrySet()) {
             HealthCondition condition =
-                    each.getValue().update(now, desiredState.plan(), up ? Standing.UP : absent);
+                    each.getValue()
+                            .update(
+                                    now,
+                                    desiredState.plan(),
+                                    up ? Standing.UP : absent,
+                                    links.verdict(each.getKey()));
             if (condition.fitness() != Fitness.FIT) {
                 health.put(each.getKey(), condition);
             }

@@ -67,11 +67,13 @@ public final class HostMonitor implements AutoCloseable {
      * @param present data whose address is on its interface here, whoever put it there
      * @param absent data whose address is not
      * @param lacking why this host cannot hold a system, or should come last for it, by its name
+     * @param probed interfaces that need link probes
      */
     public record Findings(
             ImmutableSet<DatumName> present,
             ImmutableSet<DatumName> absent,
-            ImmutableMap<String, Event.Checked> lacking) {}
+            ImmutableMap<String, Event.Checked> lacking,
+            ImmutableList<ProbedInterface> probed) {}
 
     private final ServerId self;
     private final InetAddress own;
@@ -168,13 +170,16 @@ public final class HostMonitor implements AutoCloseable {
     /** Looks once, at the start. */
     public static Findings scanOnce(ClusterSpec clusterSpec, ServerId self, InetAddress own) {
         try {
+            LocalNetwork network = LocalNetwork.read(clusterSpec, self, own);
             return new Findings(
                     ImmutableSet.of(),
                     ImmutableSet.of(),
-                    unfit(LocalNetwork.read(clusterSpec, self, own).missing()));
+                    unfit(network.missing()),
+                    network.probed(clusterSpec.configuration().roster(), self));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
-            return new Findings(ImmutableSet.of(), ImmutableSet.of(), ImmutableMap.of());
+            return new Findings(
+                    ImmutableSet.of(), ImmutableSet.of(), ImmutableMap.of(), ImmutableList.of());
         }
     }
 
@@ -292,7 +297,10 @@ public final class HostMonitor implements AutoCloseable {
             }
             found.accept(
                     new Findings(
-                            network.present(), network.absent(), ImmutableMap.copyOf(findings)));
+                            network.present(),
+                            network.absent(),
+                            ImmutableMap.copyOf(findings),
+                            network.probed(spec.configuration().roster(), self)));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
         }

@@ -3,18 +3,23 @@ package flip.agent.address;
 import static com.google.common.collect.ImmutableSetMultimap.toImmutableSetMultimap;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.WatchedAddresses.Watched;
 import flip.agent.os.Interfaces;
 import flip.agent.os.IpAddress;
 import flip.agent.os.ShellQuoting;
+import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.wire.Wire;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import java.net.Inet4Address;
@@ -22,6 +27,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +38,7 @@ import java.util.stream.Stream;
 final class LocalNetwork {
     private final ImmutableSet<Watched> configured;
     private final ImmutableSetMultimap<String, InetAddress> addresses;
+    private final Map<String, NetworkInterface> devices;
 
     /** Main name of each interface of the configuration that this host has. */
     private final ImmutableMap<String, String> mainNames;
@@ -42,9 +49,11 @@ final class LocalNetwork {
     private LocalNetwork(
             ImmutableSet<Watched> configured,
             ImmutableSetMultimap<String, InetAddress> addresses,
+            Map<String, NetworkInterface> devices,
             List<InetAddress> own) {
         this.configured = configured;
         this.addresses = addresses;
+        this.devices = devices;
         this.own =
                 own.stream()
                         .flatMap(it -> addresses.inverse().get(it).stream().limit(1))
@@ -67,8 +76,10 @@ final class LocalNetwork {
             throws SocketException {
         ImmutableSetMultimap.Builder<String, InetAddress> here = ImmutableSetMultimap.builder();
         ImmutableSet<Watched> configured = WatchedAddresses.all(clusterSpec, self);
+        Map<String, NetworkInterface> devices = new TreeMap<>();
         if (!configured.isEmpty()) {
             for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+                devices.put(each.getName(), each);
                 each.inetAddresses().forEach(it -> here.put(each.getName(), plain(it)));
             }
         }
@@ -82,7 +93,8 @@ final class LocalNetwork {
                         .flatMap(server -> server.hosts().stream())
                         .map(host -> IpAddress.parse(host).orElseThrow().inetAddress())
                         .toList();
-        return new LocalNetwork(configured, here.build(), paths.isEmpty() ? List.of(own) : paths);
+        return new LocalNetwork(
+                configured, here.build(), devices, paths.isEmpty() ? List.of(own) : paths);
     }
 
     /** The address without the scope, as in %eth0, that Java appends. */
@@ -116,6 +128,59 @@ final class LocalNetwork {
 
     private String main(Watched each) {
         return mainNames.getOrDefault(each.place(), each.place());
+    }
+
+    /**
+     * Interfaces that need link probes, and have an address to send them from. The only interface
+     * of the heartbeats needs none: if its port is dead, this server is voted down.
+     */
+    ImmutableList<ProbedInterface> probed(Roster roster, ServerId self) {
+        List<String> hosts = roster.find(self).stream().flatMap(it -> it.hosts().stream()).toList();
+        int port = roster.servers().stream().mapToInt(Server::port).min().orElseThrow();
+        Set<InetAddress> moving =
+                configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
+        ImmutableListMultimap<String, Watched> byInterface =
+                Multimaps.index(configured, this::main);
+        ImmutableList.Builder<ProbedInterface> probed = ImmutableList.builder();
+        for (String name : byInterface.keySet()) {
+            boolean onlyPath =
+                    own.equals(List.of(name)) || hosts.stream().allMatch(host -> isOn(name, host));
+            if (onlyPath || !Interfaces.answersArp(name)) {
+                continue;
+            }
+            ImmutableList<InetAddress> sources =
+                    sources(Sets.difference(addresses.get(name), moving));
+            NetworkInterface device = devices.get(name);
+            if (device != null && !sources.isEmpty()) {
+                List<Watched> data = byInterface.get(name);
+                DatumName first = Collections.min(data.stream().map(Watched::name).toList());
+                List<String> systems =
+                        data.stream().filter(Watched::ours).map(it -> it.name().system()).toList();
+                probed.add(
+                        new ProbedInterface(
+                                device,
+                                port,
+                                Wire.digest(first.toString()),
+                                ImmutableSortedSet.copyOf(systems),
+                                sources));
+            }
+        }
+        return probed.build();
+    }
+
+    private boolean isOn(String name, String host) {
+        return IpAddress.parse(host)
+                .map(it -> addresses.containsEntry(name, it.inetAddress()))
+                .orElse(false);
+    }
+
+    private static ImmutableList<InetAddress> sources(Set<InetAddress> fixed) {
+        return Stream.concat(
+                        fixed.stream().filter(LocalNetwork::isIpv4).limit(1),
+                        fixed.stream()
+                                .filter(it -> !isIpv4(it) && it.isLinkLocalAddress())
+                                .limit(1))
+                .collect(ImmutableList.toImmutableList());
     }
 
     /** Interfaces whose carrier matters. */

@@ -229,6 +229,16 @@ public final class SealedEndpoint implements AutoCloseable {
         return sealer.seal(payload);
     }
 
+    /**
+     * Opens a datagram that came by another socket; empty if it is not of this cluster. Only on the
+     * event loop.
+     */
+    public Optional<byte[]> openDatagram(byte[] sealed) {
+        return opener.open(sealed, Sealer.MAX_DATAGRAM_BYTES) instanceof OpenResult.Payload payload
+                ? Optional.of(payload.bytes())
+                : Optional.empty();
+    }
+
     /** Counts a payload that is no message of this version. Only on the event loop. */
     public void refused(InetSocketAddress from) {
         counts.count(NetworkEvent.REFUSED_UNDECODABLE, from);

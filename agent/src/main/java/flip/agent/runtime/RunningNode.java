@@ -65,6 +65,7 @@ public final class RunningNode implements AutoCloseable {
     private final SealedEndpoint endpoint;
     private final AddressWatch watch;
     private final HostMonitor hostMonitor;
+    private final LinkProber linkProber;
     private final Plugins plugins;
 
     /** Held addresses that were not here at the last look. Only on the event loop. */
@@ -111,6 +112,7 @@ public final class RunningNode implements AutoCloseable {
         endpoint = SealedEndpoint.bind(group, at, nodeServices.keys().ring(), node::received);
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
+        linkProber = new LinkProber(settings.self(), node, endpoint, loop);
         HostMonitor.Findings before =
                 HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), at.getAddress());
         hostMonitor =
@@ -121,14 +123,19 @@ public final class RunningNode implements AutoCloseable {
                         before,
                         nodeServices.drivers(),
                         nodeServices.scripts()::whyNotRun,
-                        found -> node.execute(() -> onFindings(found)));
+                        found -> {
+                            linkProber.use(found.probed());
+                            node.execute(() -> onFindings(found));
+                        });
         hostMonitor.setValidationListener(node::submit);
         node.setHostMonitor(hostMonitor);
         watch.setLinkListener(hostMonitor::linksChange);
+        linkProber.use(before.probed());
         node.start(endpoint);
         // Before this server comes up. Otherwise others would release data for it that it cannot
         // hold.
         node.execute(() -> onFindings(before));
+        linkProber.start();
         hostMonitor.start(watch::isReady);
     }
 
@@ -212,6 +219,7 @@ public final class RunningNode implements AutoCloseable {
                         node.node().healthProblems().stream(),
                         plugins.problems().stream(),
                         hostMonitor.problems().stream(),
+                        node.node().linkProblems().stream(),
                         returning.stream().map(RunningNode::putBack),
                         removedNanos.keySet().stream().map(RunningNode::removed))
                 .flatMap(it -> it)
@@ -248,6 +256,7 @@ public final class RunningNode implements AutoCloseable {
     public void close() {
         hostMonitor.close();
         stop();
+        linkProber.close();
         endpoint.close();
         addresses.close();
         node.slowReleases().close();

@@ -13,6 +13,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
+import flip.systems.LinkProbe;
 import flip.systems.RunOutcome;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -227,6 +228,14 @@ class ReplayTest {
                         new Event.RunEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
                         new Event.Lost("a system", "", text),
                         new Event.Removed("a system", text),
+                        new Event.LinksProbed(
+                                ImmutableList.of(
+                                        new LinkProbe(
+                                                text,
+                                                -1,
+                                                ImmutableSortedSet.of("ip"),
+                                                true,
+                                                ImmutableSortedSet.of(new ServerId("a"))))),
                         new Event.Validated(3, ImmutableSortedSet.of("ip")),
                         new Event.Found("a system", text),
                         new Event.Failed("a system", "", text),

@@ -167,6 +167,16 @@ public record Message(Header header, Body body) {
         public static final int MAX_REFUSAL_BYTES = 1500;
     }
 
+    /**
+     * Whose link probes the sender hears on one network segment. Two servers exchange these only
+     * while one of them does not hear the other there.
+     *
+     * @param hearsOthers whether the sender hears a third server
+     * @param everHeard whether the sender has heard any server there since it began to listen
+     */
+    public record LinkReport(long segment, boolean hearsYou, boolean hearsOthers, boolean everHeard)
+            implements Body {}
+
     // Recovery by an operator (docs/internals/design.md, "When the quorum is lost").
 
     /**

@@ -33,6 +33,7 @@ final class MessageCodec {
     private static final int KEYS_OFFERED = 18;
     private static final int VALIDATION_REQUEST = 19;
     private static final int VALIDATION_RESULT = 20;
+    private static final int LINK_REPORT = 21;
 
     /** Longest key in bytes. No configuration file is longer. */
     private static final int MAX_KEY_LENGTH = 4 * 1024 * 1024;
@@ -107,6 +108,8 @@ final class MessageCodec {
             return LAST_WILL;
         } else if (body instanceof Message.Contacts) {
             return CONTACTS;
+        } else if (body instanceof Message.LinkReport) {
+            return LINK_REPORT;
         } else if (body instanceof Message.KeysWanted) {
             return KEYS_WANTED;
         } else if (body instanceof Message.KeysOffered) {
@@ -160,6 +163,11 @@ final class MessageCodec {
             ConditionCodec.write(out, request.conditions());
         } else if (body instanceof Message.Contacts contacts) {
             out.text(contacts.text(), Message.Contacts.MAX_BYTES);
+        } else if (body instanceof Message.LinkReport report) {
+            out.fixed(report.segment());
+            out.flag(report.hearsYou());
+            out.flag(report.hearsOthers());
+            out.flag(report.everHeard());
         } else if (body instanceof Message.KeysWanted wanted) {
             out.fixed(wanted.nonce());
         } else if (body instanceof Message.KeysOffered offered) {
@@ -194,6 +202,12 @@ final class MessageCodec {
             case REFUSED -> new Message.Refused(readRound(in), readBallot(in));
             case CHOSEN -> new Message.Chosen(ViewCodec.read(in));
             case VIEW_WANTED -> new Message.ViewWanted();
+            case LINK_REPORT ->
+                    new Message.LinkReport(
+                            in.fixed("a segment"),
+                            in.flag("whether the receiver is heard"),
+                            in.flag("whether others are heard"),
+                            in.flag("whether anybody was heard"));
             case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.MAX_BYTES));
             case KEYS_WANTED -> new Message.KeysWanted(in.fixed("a nonce"));
             case KEYS_OFFERED -> new Message.KeysOffered(in.fixed("a nonce"), KEYS.read(in));

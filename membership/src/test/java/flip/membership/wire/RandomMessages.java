@@ -77,6 +77,12 @@ final class RandomMessages {
                     () -> new Message.Contacts(text(40)),
                     () -> new Message.ValidationRequest(random().nextLong(), "{}"),
                     () -> new Message.ValidationResult(random().nextLong(), "no"),
+                    () ->
+                            new Message.LinkReport(
+                                    random().nextLong(),
+                                    random().nextBoolean(),
+                                    random().nextBoolean(),
+                                    random().nextBoolean()),
                     () -> new Message.KeysWanted(random().nextLong()),
                     () -> new Message.KeysOffered(random().nextLong(), ImmutableList.of(text(40))),
                     () -> new Message.Unknown(100 + random().nextInt(100)));

@@ -248,6 +248,7 @@ public final class Samples {
                 .put("contacts", new Message.Contacts("10.0.0.9,020000000009"))
                 .put("validation-request", new Message.ValidationRequest(7, "{}"))
                 .put("validation-result", new Message.ValidationResult(7, "no"))
+                .put("link-report", new Message.LinkReport(7, false, true, true))
                 .put("keys-wanted", new Message.KeysWanted(7))
                 .put("keys-offered", new Message.KeysOffered(7, ImmutableList.of("one", "two")))
                 .put("of-a-later-version", new Message.Unknown(99))
