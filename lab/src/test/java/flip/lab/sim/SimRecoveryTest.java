@@ -1,6 +1,7 @@
 package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.Violation;
@@ -186,5 +187,21 @@ class SimRecoveryTest {
                                 .count()
                         == 1;
         assertThat(one).isEqualTo(inForce);
+    }
+
+    @Test
+    void aRecoveryThatForgetsTheEpochBreaksAnInvariant() {
+        Mutant forgetful =
+                Mutant.of("flip.membership.RecoveryProtocol", "Math.max(epoch(), above)", "above");
+
+        assertThatThrownBy(
+                        () ->
+                                forgetful.run(
+                                        () -> {
+                                            new SimRecoveryTest()
+                                                    .theSurvivorHoldsEverythingAndTheLostComeBack();
+                                            return true;
+                                        }))
+                .hasMessageContaining("a recovery went from epoch");
     }
 }
