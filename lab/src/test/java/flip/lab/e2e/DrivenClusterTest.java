@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -149,21 +151,32 @@ class DrivenClusterTest {
     }
 
     @Test
-    void anAddressThatSomebodyRemovesIsThereAgain() {
+    void anAddressThatSomebodyRemovesIsThereAgainWithItsConnections() throws IOException {
         allUp("stop");
+        fixture.awaitAnswer(FIRST, "flip1");
+        Netns clientHost = fixture.lab().hosts().client().namespace();
+        try (ServerSocket listener =
+                        fixture.host("flip1").namespace().call(() -> new ServerSocket(0));
+                Socket client = clientHost.call(() -> new Socket(FIRST, listener.getLocalPort()));
+                Socket server = listener.accept()) {
+            server.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
 
-        long removed = removeByHand("flip1", FIRST);
-        assertThat(
-                        fixture.lab()
-                                .timeline()
-                                .await(
-                                        timeline ->
-                                                timeline.since(removed).stream()
-                                                        .anyMatch(Timeline.Change::present),
-                                        TIMEOUT))
-                .isTrue();
-        fixture.awaitTable(ALL_UP);
-        fixture.assertNeverOnTwoSince(removed);
+            long removed = removeByHand("flip1", FIRST);
+            assertThat(
+                            fixture.lab()
+                                    .timeline()
+                                    .await(
+                                            timeline ->
+                                                    timeline.since(removed).stream()
+                                                            .anyMatch(Timeline.Change::present),
+                                            TIMEOUT))
+                    .isTrue();
+            fixture.awaitTable(ALL_UP);
+            fixture.assertNeverOnTwoSince(removed);
+
+            client.getOutputStream().write(7);
+            assertThat(server.getInputStream().read()).isEqualTo(7);
+        }
     }
 
     @Test
