@@ -333,6 +333,7 @@ final class Chaos {
         SystemSpec system = any(cluster.simConfig().systems());
         String datum = any(any(system.groups()).data()).id();
         host.deliver(new Event.Found(system.name(), datum));
+        host.deliver(new Event.Removed(system.name(), datum));
     }
 
     private <T> T any(List<T> some) {

@@ -55,7 +55,7 @@ public enum Fault {
     FORGERY,
     /** A host lacks the interface of a system for a while. */
     NO_INTERFACE,
-    /** A host reports a datum that somebody put there. It may be gone again by then. */
+    /** A host reports a datum that somebody put there, and then that somebody removed it. */
     STRAY_DATUM,
     /**
      * So many voters are lost that no quorum is left. An operator recovers the cluster without
