@@ -21,7 +21,7 @@ import java.util.zip.ZipException;
  * shorter one.
  */
 final class DumpFile {
-    static final String FORMAT = "flip-dump 5";
+    static final String FORMAT = "flip-dump 6";
 
     /** Prefix of each line with a call that the node made in a step. */
     static final String CALL_PREFIX = "> ";

@@ -191,9 +191,9 @@ class ReplayTest {
 
         assertRefused(
                 dump,
-                "flip-dump 5",
+                "flip-dump 6",
                 "flip-dump 1",
-                "begins with \"flip-dump 1\", and not with \"flip-dump 5\"");
+                "begins with \"flip-dump 1\", and not with \"flip-dump 6\"");
         assertRefused(dump, "ticked", "stopped", "at line 3: unknown event stopped");
         assertRefused(dump, "end " + SOME_STEPS, "end 1", "60 steps, and then \"end 1\"");
         assertRefused(dump, "end " + SOME_STEPS + "\n", "", "is cut off after line");
