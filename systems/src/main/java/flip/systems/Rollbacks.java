@@ -140,7 +140,7 @@ final class Rollbacks {
     boolean failed(PlacedGroup placed, ConfiguredDatum tried, String reason) {
         Update update = updates.get(tried.name());
         boolean rollsBack = update != null && !tried.worksLike(update.former());
-        if (rollsBack && !tried.worksLike(update.wanted())) {
+        if (update != null && rollsBack && !tried.worksLike(update.wanted())) {
             return true; // The settings were corrected meanwhile.
         }
         for (ConfiguredDatum datum : placed.configuredData()) {
