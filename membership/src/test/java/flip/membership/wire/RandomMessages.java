@@ -332,7 +332,7 @@ final class RandomMessages {
     }
 
     private ServerConditions conditions() {
-        Fitness fitness = List.of(Fitness.values()).get(random.nextInt(Fitness.values().length));
+        Fitness fitness = oneOf(Fitness.values());
         return new ServerConditions(
                 ImmutableSortedMap.of(
                         text(9), new HealthCondition(fitness, text(200), random.nextBoolean())),
