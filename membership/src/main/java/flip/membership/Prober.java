@@ -117,7 +117,14 @@ final class Prober {
     /** Pings a member now, and a member that is up again until it answers. */
     void ping(Moment now, Member member, Effects effects) {
         effects.send(member.id(), new Message.Ping());
-        pingAfter(now, member, member.roundTripTime().probeTimeout(self.pingTimeout()));
+        Duration timeout = member.roundTripTime().probeTimeout(self.pingTimeout());
+        // No direct answer is expected of a member behind a cut link, however slow it was before.
+        pingAfter(
+                now,
+                member,
+                member.isDetour(now, Duration.ZERO)
+                        ? Comparators.min(timeout, self.pingTimeout().dividedBy(4))
+                        : timeout);
     }
 
     /** Notes the answer to a ping that was sent at that moment. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,5 +41,38 @@ class DetourTest {
         assertThat(stage.lines())
                 .anyMatch(line -> line.contains("b is suspected"))
                 .noneMatch(line -> line.contains("i is suspected"));
+    }
+
+    /** I8: the first relayed ping had waited for a timeout from the time of slow answers. */
+    @Test
+    void formerSlowAnswersDoNotDelayTheRelays() {
+        SimFixture stage =
+                SimFixture.with(
+                        SimFixture.simConfig(3, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"),
+                        Rules.ALL);
+        stage.cluster().network().lengthen(new ServerId("a"), new ServerId("b"), 700_000_000);
+        stage.run(40_000);
+        stage.part("a", "b", true);
+        stage.run(3_000);
+        List<Message.Body> sent = new ArrayList<>();
+        stage.cluster()
+                .network()
+                .judge(
+                        (from, to, message) -> {
+                            if (from.value().equals("a") && to.value().equals("c")) {
+                                sent.add(message.body());
+                            }
+                            return Network.Delivery.DELIVER;
+                        });
+        stage.until(() -> sent.contains(new Message.Ping())); // A period begins.
+        sent.clear();
+
+        stage.run(400);
+
+        assertThat(sent)
+                .anyMatch(
+                        it ->
+                                it instanceof Message.Relay relay
+                                        && relay.inner().body() instanceof Message.Ping);
     }
 }
