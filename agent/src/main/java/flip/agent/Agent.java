@@ -275,7 +275,7 @@ final class Agent {
                     return HALTED;
                 }
                 if (nodeExit.get() instanceof NodeExit.StartAnew anew) {
-                    begun = anew.with();
+                    begun = Optional.of(anew.with());
                 }
                 if (!running.stopAndFinishDisk()) {
                     // A write that ends late would overwrite the state of the next node.

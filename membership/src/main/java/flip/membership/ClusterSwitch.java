@@ -42,11 +42,12 @@ final class ClusterSwitch {
             return;
         }
         if (self.knownView().isFormed() && !foreignViews.isEmpty()) {
-            if (self.rules().has(Rule.SUCCESSOR_IS_FOLLOWED) && foreignViews.hasSuccessor(now)) {
+            Optional<View> successor = foreignViews.successor(now);
+            if (self.rules().has(Rule.SUCCESSOR_IS_FOLLOWED) && successor.isPresent()) {
                 begin(
                         "an operator said that this server, or others of its cluster, were lost, and a"
                                 + " new cluster was formed without them",
-                        Optional.empty(),
+                        StateTracker.joining(successor.get(), self.random()),
                         effects);
             } else if (!now.isBefore(local.leaseUntil())) {
                 foreignViews.withQuorum(now).ifPresent(view -> join(view, effects));
@@ -59,7 +60,7 @@ final class ClusterSwitch {
                                 begin(
                                         "an operator said that these voters are lost for good: "
                                                 + RecoveryProtocol.names(with.recovery().lost()),
-                                        Optional.of(with),
+                                        with,
                                         effects));
     }
 
@@ -69,7 +70,7 @@ final class ClusterSwitch {
         long here = self.knownConfigs().file().file().version();
         long there = other.configVersion().version();
         if (here <= there || other.succeeds(self.knownView())) {
-            begin(reason, Optional.empty(), effects);
+            begin(reason, StateTracker.joining(other, self.random()), effects);
             return;
         }
         begun = true;
@@ -84,7 +85,7 @@ final class ClusterSwitch {
                                 + ": copy their file to this server, and start it again"));
     }
 
-    private void begin(String reason, Optional<PersistentState> with, Effects effects) {
+    private void begin(String reason, PersistentState with, Effects effects) {
         if (!begun) {
             begun = true;
             local.beginRelease();

@@ -4,7 +4,6 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import java.util.Optional;
 
 /** Request of the membership to its caller, which does the sending and writing. */
 public sealed interface Effect {
@@ -43,9 +42,9 @@ public sealed interface Effect {
      * Begin anew in another cluster, as soon as nothing is held. The present state is set aside.
      *
      * @param reason for people
-     * @param with state for the new start; empty for none
+     * @param with state for the new start
      */
-    record StartAnew(String reason, Optional<PersistentState> with) implements Effect {}
+    record StartAnew(String reason, PersistentState with) implements Effect {}
 
     /** Stop with an error, because another machine has the id of this server. */
     record Halt(String reason) implements Effect {}

@@ -47,16 +47,14 @@ final class ForeignViews {
         return header.clusterId() != 0 && (here == null || here.epoch() < header.epoch());
     }
 
-    /**
-     * Returns whether this server reaches a quorum of a cluster that replaces its own by a recovery
-     * order.
-     */
-    boolean hasSuccessor(Moment now) {
+    /** Cluster that replaces this one by a recovery order, if a quorum of it is reached. */
+    Optional<View> successor(Moment now) {
         return received.values().stream()
-                .anyMatch(
+                .filter(
                         view ->
                                 view.succeeds(self.knownView())
-                                        && self.isQuorumActing(now, view, 0));
+                                        && self.isQuorumActing(now, view, 0))
+                .findFirst();
     }
 
     /** Cluster to which a quorum of the voters belongs, unless this one replaces it. */

@@ -87,6 +87,16 @@ final class StateTracker {
                 recovery);
     }
 
+    /**
+     * Makes the state of a new identity that knows a cluster. Without the view, a cut could let it
+     * form a second cluster from an old file (I3).
+     */
+    static PersistentState joining(View view, RandomGenerator random) {
+        StateTracker state = of(Optional.empty(), random);
+        state.entered(view);
+        return state.current();
+    }
+
     /** Present state, durable or not. */
     PersistentState current() {
         return current;

@@ -206,6 +206,22 @@ class ForeignClusterTest {
         assertThat(cluster.get("a").waitingFor().orElseThrow()).startsWith("b runs in a cluster");
     }
 
+    /** I3: flip itself had emptied the disk, and then formed a cluster from the old file. */
+    @Test
+    void aServerThatIsCutOffWhileItSwitchesFormsNoCluster() {
+        cluster.start("a", "b", "c").runFor(LONG).crash("a", "c").runFor(LONG);
+        cluster.recover("b", "a", "c");
+        cluster.runFor(LONG).file("a", Files.of(1, MembershipCluster.quick(), "a")).start("a");
+        cluster.runUntil(() -> !cluster.noticesWith("a starts anew").isEmpty());
+
+        cluster.cutBoth("a", "b").runFor(LONG);
+
+        assertThat(cluster.isLeased("a")).isFalse();
+        cluster.heal().runFor(LONG);
+        assertThat(cluster.get("a").view()).isEqualTo(cluster.get("b").view());
+        assertThat(cluster.isLeased("a")).isTrue();
+    }
+
     /** Such packets may be recorded ones, so they count only while they come. */
     @Test
     void aClusterThatIsOnlyHeardDelaysASecondOne() {

@@ -349,7 +349,7 @@ final class MembershipCluster {
             } else if (effect instanceof Effect.StartAnew anew) {
                 notices.add(now + " " + name + " starts anew: " + anew.reason());
                 crash(name).loseDisk(name);
-                anew.with().ifPresent(persistentState -> disks.put(name, persistentState));
+                disks.put(name, anew.with());
                 later(DISK, () -> start(name));
             } else if (effect instanceof Effect.Halt halt) {
                 notices.add(now + " " + name + ": " + halt.reason());

@@ -1,7 +1,6 @@
 package flip.systems;
 
 import flip.membership.protocol.PersistentState;
-import java.util.Optional;
 
 /** End of a node. */
 public sealed interface NodeExit {
@@ -12,9 +11,9 @@ public sealed interface NodeExit {
      * The server begins anew, and its persistent state is set aside.
      *
      * @param reason reason, for the log
-     * @param with state for the new start; empty for none
+     * @param with state for the new start
      */
-    record StartAnew(String reason, Optional<PersistentState> with) implements NodeExit {}
+    record StartAnew(String reason, PersistentState with) implements NodeExit {}
 
     /** The server must stay out until an operator has done what the reason says. */
     record Halted(String reason) implements NodeExit {}

@@ -232,7 +232,7 @@ final class FuzzNode implements World {
     public void ended(NodeExit nodeExit) {
         node = Optional.empty();
         if (nodeExit instanceof NodeExit.StartAnew anew) {
-            disk = anew.with();
+            disk = Optional.of(anew.with());
             mine(DISK, this::starts);
         }
     }

@@ -247,7 +247,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
         }
         if (nodeExit instanceof NodeExit.StartAnew anew) {
             host.loseDisk();
-            anew.with().ifPresent(host.disk()::put);
+            host.disk().put(anew.with());
         }
         if (servesLeavers) {
             simulation.after(
