@@ -31,6 +31,7 @@ public final class Hold {
     private Duration failsAt = Duration.ofNanos(Long.MIN_VALUE / 2);
 
     private boolean contested;
+    private boolean repair;
 
     Hold(ServerId server, DatumName datum, Incarnation incarnation, boolean driven) {
         this.server = server;
@@ -110,6 +111,15 @@ public final class Hold {
     /** Whether its server ever heard another host claim the thing. */
     boolean isContested() {
         return contested;
+    }
+
+    void markRepair() {
+        repair = true;
+    }
+
+    /** Whether its last {@code alive} began while this incarnation held it already. */
+    boolean isRepair() {
+        return repair;
     }
 
     void contest() {

@@ -14,8 +14,11 @@ public final class Holds {
 
     /** An {@code alive} starts in that incarnation of the server, by a script or by a driver. */
     public void begin(ServerId server, DatumName datum, Incarnation incarnation, boolean driven) {
-        byThing.computeIfAbsent(datum, unknown -> new TreeMap<>())
-                .put(server, new Hold(server, datum, incarnation, driven));
+        Hold hold = new Hold(server, datum, incarnation, driven);
+        Hold before = byThing.computeIfAbsent(datum, unknown -> new TreeMap<>()).put(server, hold);
+        if (before != null && before.incarnation().equals(incarnation)) {
+            hold.markRepair();
+        }
     }
 
     /** A {@code down} succeeded. */

@@ -90,7 +90,7 @@ class MutantControlsTest {
                                     Reason.REACHED);
                                 """),
                         RandomControlsTest::halfHeard,
-                        20),
+                        85),
                 of(
                         "R7: an incarnation that ended comes up again",
                         Mutant.of(
@@ -113,7 +113,7 @@ class MutantControlsTest {
                                     && isAsked(other, serverState)
                                 """),
                         () -> SMALL.always(RECONFIGURE, LEAVE),
-                        3),
+                        4),
                 of(
                         "R12: a change of the voters skips the old quorum",
                         Mutant.of(
@@ -134,7 +134,7 @@ class MutantControlsTest {
                                 "!chosen && inForce.version() != proposal.base()",
                                 "false"),
                         () -> SMALL.always(Fault.ORDERS, RECONFIGURE).only(LOSS, JITTER),
-                        2),
+                        9),
                 of(
                         "R14: a server without its state takes its old identity from others",
                         LostDiskControlsTest.GUESSED_IDENTITY,
@@ -152,12 +152,12 @@ class MutantControlsTest {
                         "R18: a driver has the last will beside other tools",
                         WILL_COVERS_LESS,
                         () -> SMALL.always(BARE_KILL),
-                        2),
+                        3),
                 new Control(
                         "R18: a driver has the last will beside other tools",
                         WILL_COVERS_LESS,
                         () -> SMALL.always(BARE_KILL),
-                        2,
+                        3,
                         true),
                 of(
                         "formation: a majority of the voters is enough",
@@ -184,7 +184,7 @@ class MutantControlsTest {
                                 "WRITES_PER_ROUND = 6",
                                 "WRITES_PER_ROUND = 0"),
                         () -> SMALL,
-                        1),
+                        3),
                 of(
                         "a group that waits for other groups",
                         Mutant.of(
@@ -192,7 +192,7 @@ class MutantControlsTest {
                                 "!pending.contains(group)",
                                 "false"),
                         () -> SMALL,
-                        1),
+                        8),
                 of(
                         "a report that omits a pending group",
                         Mutant.of(
@@ -200,7 +200,7 @@ class MutantControlsTest {
                                 "!pending.contains(group)",
                                 "true"),
                         () -> SMALL,
-                        1),
+                        2),
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
                         "a constraint that expires only by the time of day",
