@@ -25,6 +25,12 @@ final class ConfigExchange {
     /** Candidacies that a proposal may take. The first may be lost to a rival. */
     private static final int MAX_ATTEMPTS = 3;
 
+    /**
+     * Round trips of a candidate: it is offered, fetched and voted on, perhaps after the round of a
+     * rival.
+     */
+    private static final int ROUND_TRIPS = 10;
+
     private record Proposal(ClusterConfig configuration, long base, Moment startedAt) {}
 
     private final LocalServer self;
@@ -38,7 +44,8 @@ final class ConfigExchange {
     }
 
     private Duration candidacy(Moment now) {
-        return Comparators.max(MIN_CANDIDACY, self.timing().longestBinding())
+        Duration usual = Comparators.max(MIN_CANDIDACY, self.timing().longestBinding());
+        return Comparators.max(usual, self.roundTripBound().multipliedBy(ROUND_TRIPS))
                 .plus(self.diskAllowance(now));
     }
 

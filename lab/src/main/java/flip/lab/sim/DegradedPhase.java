@@ -100,7 +100,7 @@ final class DegradedPhase {
         longestWrite = Comparators.max(longestWrite, longest);
     }
 
-    private void slowLinks(Duration time) {
+    void slowLinks(Duration time) {
         log("a round trip takes " + time.toMillis() + " ms");
         roundTrip = time;
         cluster.network()

@@ -42,6 +42,18 @@ class ProgressTest {
     }
 
     @Test
+    void aCommandGetsThroughOnSlowLinks() {
+        SimFixture distant =
+                SimFixture.with(
+                        SimFixture.simConfig(5, 2, Swarm.timing(500, 2000, 400, 0, 3), "x", "y"),
+                        Rules.ALL);
+        DegradedPhase slow = new DegradedPhase(distant.cluster());
+        slow.slowLinks(Duration.ofMillis(1300));
+
+        slow.requireProgress(distant.host("a"), Trigger.DRAIN);
+    }
+
+    @Test
     void aSlowDiskThatNoQuorumNeedsDelaysNothing() {
         slowDisks("c");
         fixture.run(20_000);
