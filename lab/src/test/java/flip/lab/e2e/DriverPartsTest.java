@@ -127,14 +127,14 @@ class DriverPartsTest {
                                 "@changes = (); $slow = 0;",
                                 "$lease->release($two);",
                                 "sub key { $_[0] =~ /\\x0a\\0\\0(.)/s ? ord $1 : 0 }",
-                                "print join(' ', map { ($_->[0] & 255, $_->[2] =~ /(guarded4)/, key($_->[2])) } @changes), \".\\n\";",
+                                "print join(' ', map { ($_->[0] & 255, $_->[2] =~ /(guarded4|places4)/, key($_->[2])) } @changes), \".\\n\";",
                                 "@changes = (); $now = 1000; $lease->release($one);",
                                 "print join(' ', map { $_->[2] =~ /t_(\\w+)/ } grep { ($_->[0] & 255) == 2 } @changes), \".\\n\";"))
                 .containsExactly(
                         ".",
                         "the lease has ended.",
-                        "14 guarded4 2 14 guarded4 2 14 guarded4 2.",
-                        "leases leases leases leases2 leases2 leases2.");
+                        "14 places4 2 14 guarded4 2 14 guarded4 2.",
+                        "leases leases leases2 leases2.");
     }
 
     @Test
@@ -170,8 +170,7 @@ class DriverPartsTest {
                                 "print +{$lease->arm($one)}->{ip}, \".\\n\";",
                                 "@changes = (); $lease->release($one);",
                                 "print join(' ', map { $_->[2] =~ /t_(\\w+)/ } grep { ($_->[0] & 255) == 2 } @changes), \" $lease->{made}.\\n\";"))
-                .containsExactly(
-                        "the lease has ended.", "leases leases leases leases2 leases2 leases2 0.");
+                .containsExactly("the lease has ended.", "leases leases leases2 leases2 0.");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static flip.lab.sim.Fault.CRASH;
 import static flip.lab.sim.Fault.DISK_STALL;
 import static flip.lab.sim.Fault.ISOLATION;
 import static flip.lab.sim.Fault.JITTER;
-import static flip.lab.sim.Fault.LATENESS;
 import static flip.lab.sim.Fault.LEAVE;
 import static flip.lab.sim.Fault.LOSS;
 import static flip.lab.sim.Fault.LOST_DISK;
@@ -90,7 +89,7 @@ class MutantControlsTest {
                                     Reason.REACHED);
                                 """),
                         RandomControlsTest::halfHeard,
-                        85),
+                        93),
                 of(
                         "R7: an incarnation that ended comes up again",
                         Mutant.of(
@@ -274,8 +273,11 @@ class MutantControlsTest {
                                 "flip.membership.MessageDispatcher",
                                 "granted(from, sentAt, grant)",
                                 "granted(from, now, grant)"),
-                        () -> SMALL.always(JITTER, LATENESS, ISOLATION).only(PARTITION, ONE_WAY),
-                        282),
+                        () ->
+                                SMALL.chaos(4)
+                                        .only(JITTER)
+                                        .timings(Swarm.timing(500, 2000, 100, 0, 3)),
+                        1),
                 new Control(
                         "a quorum that lacks one voter",
                         QUORUM_LACKS_ONE,

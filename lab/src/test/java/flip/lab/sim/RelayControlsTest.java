@@ -51,7 +51,8 @@ class RelayControlsTest {
                                 said.sequenceNumber(), ping, said.clusterId(),
                                 said.generation(), said.epoch(), said.settled(),
                                 said.configVersion(),
-                                said.wants(), said.leased(), said.problems(), Duration.ZERO, ReleaseProgress.NONE, OverdueGroups.NONE);
+                                said.wants(), said.leased(), said.problems(),
+                                said.writeLatency(), said.releaseProgress(), said.overdueGroups());
                             Message.Ack ack =
                                 new Message.Ack(ping, ((Message.Ack) last.body()).grant());
                             ServerId asker = message.header().sender();
