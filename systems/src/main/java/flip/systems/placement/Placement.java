@@ -132,7 +132,14 @@ public final class Placement {
                                 !view.isStandby(server, spec.name())
                                         && found.stream()
                                                 .noneMatch(it -> it.isBetterThan(fitness(server))));
-        return active.isEmpty() ? only(able, server -> fitness(server) == found.get(0)) : active;
+        if (!active.isEmpty()) {
+            return active;
+        }
+        // A switch that comes back reaches the servers one by one, so a rising server is no better
+        // yet.
+        return found.get(0) == Fitness.RISING
+                ? able
+                : only(able, server -> fitness(server) == found.get(0));
     }
 
     /**
