@@ -80,6 +80,9 @@ final class Link {
         boolean witnessed = probe.sent() && !heard && anyReport(Message.LinkReport::hearsOthers);
         witnessedRounds = witnessed ? witnessedRounds + 1 : 0;
         aloneRounds = member && !heard && reports.isEmpty() ? aloneRounds + 1 : 0;
+        if (state == State.DEAD && !heard && heardInRound.isEmpty()) {
+            return; // The loss of a witness repairs nothing.
+        }
         if (witnessed) {
             state = witnessedRounds >= DEAD_ROUNDS ? State.DEAD : State.SILENT;
         } else if (heard || !heardInRound.isEmpty() || aloneRounds >= ALONE_ROUNDS) {

@@ -43,6 +43,16 @@ class LinkTest {
     }
 
     @Test
+    void aPortStaysDeadWithoutItsWitnessUntilItIsHeard() {
+        after(6, WITNESS, true);
+
+        assertThat(after(20, new Message.LinkReport(SEGMENT, false, false, false), true))
+                .isEqualTo(Link.State.DEAD);
+        assertThat(after(1, new Message.LinkReport(SEGMENT, true, false, true), true))
+                .isEqualTo(Link.State.USABLE);
+    }
+
+    @Test
     void aPortThatOnlyReceivesIsDead() {
         assertThat(after(20, WITNESS, true, B)).isEqualTo(Link.State.DEAD);
     }
