@@ -71,7 +71,9 @@ final class Rollbacks {
             skipped.clear();
             plan.ours().forEach(placed -> findAdded(before, placed));
         }
-        updates.keySet().removeIf(name -> !desiredState.isGivenHere(name));
+        // Those of other servers stay: the new settings may fail there, too, and the datum come
+        // back.
+        updates.keySet().removeIf(name -> plan.find(name).isEmpty());
         for (Holding holding : holdings.all()) {
             ConfiguredDatum held = holding.configuredDatum();
             // A job always starts with the command in force.
@@ -96,6 +98,7 @@ final class Rollbacks {
         }
         resourceAgents =
                 formerSettings()
+                        .filter(it -> desiredState.isGivenHere(it.name()))
                         .map(it -> it.spec().resourceAgent())
                         .collect(ImmutableSet.toImmutableSet());
     }
@@ -190,7 +193,10 @@ final class Rollbacks {
 
     /** Returns whether any datum is not held with the settings in force yet. */
     boolean isAnyOutdated() {
-        return !updates.isEmpty() || !skipped.isEmpty();
+        return (!updates.isEmpty()
+                        && !resourceAgents.isEmpty()
+                        && updates.keySet().stream().anyMatch(desiredState::isGivenHere))
+                || !skipped.isEmpty();
     }
 
     /** Settings that may be acquired again. The persistent state must list them (I3). */

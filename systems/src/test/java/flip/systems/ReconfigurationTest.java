@@ -79,6 +79,11 @@ class ReconfigurationTest {
 
     /** Puts a version in force in which datum 1 has this config. */
     private static void configure(ReconcilerFixture stage, long version, String config) {
+        configure(stage, version, config, List.of("a", "b"));
+    }
+
+    private static void configure(
+            ReconcilerFixture stage, long version, String config, List<String> carriers) {
         DataGroup changed =
                 new DataGroup(
                         "1",
@@ -91,7 +96,7 @@ class ReconfigurationTest {
                         stopping(
                                 spec(
                                         SystemSpec.Kind.SHARD,
-                                        List.of("a", "b"),
+                                        carriers,
                                         List.of(changed, group("2")))));
         stage.says("b", version + 1);
         stage.says("c", version + 1);
@@ -171,6 +176,21 @@ class ReconfigurationTest {
         assertThat(stage.releases("0")).isEmpty();
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
         assertThat(stage.reconciler.rollbacks().isAnyOutdated()).isTrue();
+    }
+
+    @Test
+    void aDatumThatComesBackGetsTheSettingsThatWorked() {
+        ReconcilerFixture stage = rollingBack();
+        stage.acquires("1");
+        configure(stage, 2, "wrong", List.of("b"));
+        stage.reconcile();
+        stage.releases("1");
+        assertThat(stage.reconciler.rollbacks().isAnyOutdated()).isFalse();
+
+        configure(stage, 3, "wrong");
+
+        assertThat(stage.reconcile()).contains("alive 1");
+        assertThat(stage.lastRun.configJson()).isEqualTo("{}");
     }
 
     @Test

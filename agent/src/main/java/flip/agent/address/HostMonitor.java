@@ -118,6 +118,7 @@ public final class HostMonitor implements AutoCloseable {
     /** Systems that had no kernel lease at the last look, although they should have one. */
     private ImmutableSet<String> unprotected = ImmutableSet.of();
 
+    private volatile ImmutableSet<DatumName> outdated = ImmutableSet.of();
     private volatile ImmutableList<String> problems = ImmutableList.of();
 
     /**
@@ -222,6 +223,11 @@ public final class HostMonitor implements AutoCloseable {
         return network;
     }
 
+    /** Sets the data that are held with former settings. */
+    public void setOutdated(ImmutableSet<DatumName> names) {
+        outdated = names;
+    }
+
     /** Sentences about the addresses and scripts of this host. */
     public List<String> problems() {
         changed();
@@ -279,7 +285,7 @@ public final class HostMonitor implements AutoCloseable {
             LocalNetwork network = readNetwork(spec);
             interfaces = network.interfaces();
             connected = connected(interfaces);
-            problems = network.problems();
+            problems = network.problems(outdated);
             lookAtTools();
             Map<String, String> missing = network.missing();
             // A wrong setting reaches the servers less evenly than the failure of a switch.

@@ -229,14 +229,15 @@ final class LocalNetwork {
     }
 
     /** Sentences about addresses that are here, and do not work as they should. */
-    ImmutableList<String> problems() {
+    ImmutableList<String> problems(Set<DatumName> outdated) {
         ImmutableSetMultimap<InetAddress, String> expected =
                 configured.stream().collect(toImmutableSetMultimap(Watched::address, this::main));
         ImmutableList.Builder<String> problems = ImmutableList.builder();
         for (Watched each : configured) {
             Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address()))
                     .stream()
-                    .filter(name -> isHeard(each, name))
+                    // An address with former settings may be on its former interface.
+                    .filter(name -> isHeard(each, name) && !outdated.contains(each.name()))
                     .forEach(name -> problems.add(stray(each, name)));
         }
         // One for each interface and version of IP: the others would say the same.

@@ -24,6 +24,14 @@ final class Redundancy {
         if (!status.view().isFormed()) {
             return 0;
         }
+        if (status.servers().values().stream()
+                .anyMatch(
+                        it ->
+                                it.state().equals("up")
+                                        && it.problems()
+                                                .contains(Header.Problem.OUTDATED_SETTINGS))) {
+            return 0; // The next owner would have only the settings that do not work.
+        }
         long voters =
                 status.servers().entrySet().stream()
                         .filter(

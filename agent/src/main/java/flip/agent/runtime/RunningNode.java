@@ -144,6 +144,10 @@ public final class RunningNode implements AutoCloseable {
      */
     private void onFindings(HostMonitor.Findings found) {
         present = found.present();
+        hostMonitor.setOutdated(
+                found.absent().stream()
+                        .filter(node.node()::isOutdated)
+                        .collect(ImmutableSet.toImmutableSet()));
         ImmutableSet<DatumName> now =
                 found.present().stream()
                         .filter(node.node()::isStranded)
