@@ -7,11 +7,14 @@ import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
-import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -68,14 +71,68 @@ public final class ClusterValidator {
      *     refuses it
      */
     Optional<String> validate(Agreed agreed, ClusterSpec next) {
-        return host.whyNotOffered(agreed.clusterSpec(), next)
-                .or(() -> askOthers(agreed.view(), next));
+        return validate(agreed, next, false);
     }
 
-    private Optional<String> askOthers(View view, ClusterSpec next) {
-        Set<ServerId> silent = new TreeSet<>();
-        next.systems().values().forEach(spec -> silent.addAll(spec.servers()));
-        silent.removeIf(server -> server.equals(host.self()) || !view.isUp(server));
+    /**
+     * The same.
+     *
+     * @param atStart whether servers that are not up are asked, too. They may all be starting
+     */
+    Optional<String> validate(Agreed agreed, ClusterSpec next, boolean atStart) {
+        Roster before = agreed.clusterSpec().configuration().roster();
+        List<Server> servers = next.configuration().roster().servers();
+        Set<ServerId> asked = new TreeSet<>();
+        next.systems().values().forEach(spec -> asked.addAll(spec.servers()));
+        servers.stream()
+                .filter(it -> !before.servers().contains(it))
+                .map(Server::id)
+                .forEach(asked::add);
+        asked.removeIf(
+                it ->
+                        it.equals(host.self())
+                                || before.find(it).isEmpty()
+                                || !(atStart || agreed.view().isUp(it)));
+        return host.whyNotOffered(agreed.clusterSpec(), next)
+                .or(() -> askOthers(asked, next))
+                .or(() -> whyQuorumIsLost(agreed, servers));
+    }
+
+    /**
+     * An agent listens on a new address or port only after its restart. Without a quorum, nobody
+     * could undo the change.
+     */
+    private static Optional<String> whyQuorumIsLost(Agreed agreed, List<Server> next) {
+        Roster before = agreed.clusterSpec().configuration().roster();
+        List<String> moved =
+                next.stream()
+                        .filter(
+                                now ->
+                                        before.find(now.id())
+                                                .filter(
+                                                        was ->
+                                                                was.voter()
+                                                                        && (was.port() != now.port()
+                                                                                || Collections
+                                                                                        .disjoint(
+                                                                                                was
+                                                                                                        .hosts(),
+                                                                                                now
+                                                                                                        .hosts())))
+                                                .isPresent())
+                        .map(it -> it.id().value())
+                        .toList();
+        int spare = agreed.view().countVoters() - agreed.view().quorum();
+        return moved.size() <= Math.max(1, spare)
+                ? Optional.empty()
+                : Optional.of(
+                        "changes the `ip` or `port` of "
+                                + String.join(", ", moved)
+                                + ", and is refused: no quorum would be left. Change one server at a time, and restart its agent");
+    }
+
+    private Optional<String> askOthers(Set<ServerId> servers, ClusterSpec next) {
+        Set<ServerId> silent = new TreeSet<>(servers);
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try {

@@ -205,7 +205,7 @@ public final class ConfigReconciler implements AutoCloseable {
         }
         Optional<String> why =
                 cluster.whyNot(agreed.clusterSpec()).isEmpty()
-                        ? validator.validate(agreed, file)
+                        ? validator.validate(agreed, file, read.mayWait())
                         : host.whyNotOffered(agreed.clusterSpec(), file);
         if (why.isPresent()) {
             refuse(why.get());

@@ -4,21 +4,25 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import flip.agent.config.ConfigEdit;
+import flip.agent.config.HostAddress;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.os.Interfaces;
+import flip.agent.os.IpAddress;
 import flip.agent.os.ShellQuoting;
 import flip.agent.os.TextSanitizer;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver.Found;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -41,6 +45,17 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
 
     /** Reason why this host refuses a configuration, to follow its name; empty if none. */
     Optional<String> whyNotOffered(ClusterSpec before, ClusterSpec next) {
+        List<String> known = ownAddresses(before);
+        List<String> foreign =
+                ownAddresses(next).stream()
+                        .filter(it -> !known.contains(it) && isForeign(it))
+                        .toList();
+        // Behind NAT, a server is not reached at an address of its own.
+        if (!foreign.isEmpty() && !known.stream().allMatch(HostValidator::isForeign)) {
+            return Optional.of(
+                    "gives %s the `ip` %s, which that host does not have, and is refused: correct it, or first add it there"
+                            .formatted(self(), String.join(", ", foreign)));
+        }
         Set<String> interfaces =
                 Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
         if (!interfaces.isEmpty()) {
@@ -67,6 +82,19 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
                                 + ", and nothing changes: "
                                 + String.join("; ", missing))
                 .filter(it -> !missing.isEmpty());
+    }
+
+    private List<String> ownAddresses(ClusterSpec of) {
+        return of.configuration()
+                .roster()
+                .find(self())
+                .map(Server::hosts)
+                .orElse(ImmutableList.of());
+    }
+
+    private static boolean isForeign(String host) {
+        return IpAddress.parse(host).filter(it -> !it.inetAddress().isLoopbackAddress()).isPresent()
+                && !HostAddress.isOfThisHost(host);
     }
 
     private ImmutableSet<String> unknownInterfaces(ClusterSpec of) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ImmutableList;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.SharedSecrets;
 import flip.agent.net.KeyRing;
 import flip.agent.os.ShellQuoting;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -235,5 +237,27 @@ class UnusualCommandsTest {
                 .contains("can be guessed", "`flip key remove " + KeyRing.id("secret") + "`")
                 .doesNotContain("secret");
         assertThat(cluster.keys.problem()).isEmpty();
+    }
+
+    @Test
+    void addressesAndPortsThatWouldCutServersOffAreRefused(@TempDir Path other) {
+        InstantCluster three = new InstantCluster(other);
+        String file = InstantCluster.FILE.formatted(other);
+
+        assertThat(refusalOf(three, file.replace("127.0.0.1", "192.0.2.77")))
+                .get()
+                .asString()
+                .contains("gives a the `ip` 192.0.2.77");
+        assertThat(refusalOf(three, file.replace("\"port\": ", "\"port\": 220")))
+                .get()
+                .asString()
+                .contains("no quorum would be left");
+        assertThat(refusalOf(three, file.replace("\"port\": 3", "\"port\": 4"))).isEmpty();
+    }
+
+    private static Optional<String> refusalOf(InstantCluster of, String file) {
+        return of.commandExecutor
+                .validator()
+                .validate(of.now(), new AgreedSpecReader(of.settings.self()).read(file));
     }
 }

@@ -267,6 +267,7 @@ class SecurityTest {
 
     /** Puts a file in force while flip cannot refuse it. A captured server would not ask first. */
     private void imposeOnFlip(ClusterFile file) {
+        file.server("flip1").remove("systems"); // Or it would be asked.
         stop("flip");
         stop("flip2");
         fixture.agents().start("flip2", "flip2", file);
