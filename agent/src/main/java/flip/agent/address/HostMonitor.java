@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -103,6 +105,12 @@ public final class HostMonitor implements AutoCloseable {
 
     private volatile ClusterSpec clusterSpec;
     private volatile Consumer<Event> validationListener = event -> {};
+
+    /** Data whose interface has had an address of its own, under this revision. */
+    private final Set<DatumName> everRoutable = new TreeSet<>();
+
+    /** Those of them that had no route at the last look. */
+    private Set<DatumName> unroutable = Set.of();
 
     /** Revision of the last look. */
     private long scannedRevision;
@@ -292,11 +300,15 @@ public final class HostMonitor implements AutoCloseable {
             boolean cableLost =
                     spec.configuration().version() == scannedRevision
                             && !lacking.keySet().containsAll(missing.keySet());
+            if (spec.configuration().version() != scannedRevision) {
+                everRoutable.clear();
+            }
             scannedRevision = spec.configuration().version();
             missing.putAll(missingDrivers(clusterSpec, self, drivers.reports()));
             lacking = lacking(missing);
             Map<String, Event.Checked> findings = missingKernelLeases(spec);
             unprotected = ImmutableSet.copyOf(findings.keySet());
+            findings.putAll(lostRoutes(network));
             findings.putAll(lacking);
             if (!findings.values().stream().allMatch(it -> it.fitness().isDecided())) {
                 pause = cableLost ? CARRIER_POLL_PERIOD : RECHECK_DELAY;
@@ -342,6 +354,33 @@ public final class HostMonitor implements AutoCloseable {
                                                 : Fitness.FALLING,
                                         reason)));
         return ImmutableMap.copyOf(all);
+    }
+
+    /**
+     * Finds the systems whose held addresses have lost their route, as after an expired DHCP lease.
+     * This host comes last until the route is back. An interface that never had one may be routed
+     * in a way that flip does not see.
+     */
+    private Map<String, Event.Checked> lostRoutes(LocalNetwork network) {
+        network.besideOwnAddress().forEach(everRoutable::add);
+        Set<DatumName> present = network.present();
+        Set<DatumName> before = unroutable;
+        Map<DatumName, String> lost =
+                network.unroutable(
+                        it ->
+                                everRoutable.contains(it)
+                                        && (present.contains(it) || before.contains(it)));
+        unroutable = lost.keySet();
+        Map<String, Event.Checked> findings = new TreeMap<>();
+        lost.forEach(
+                (name, why) ->
+                        findings.putIfAbsent(
+                                name.system(),
+                                new Event.Checked(
+                                        name.system(),
+                                        before.contains(name) ? Fitness.AVOIDED : Fitness.FALLING,
+                                        why)));
+        return findings;
     }
 
     /**

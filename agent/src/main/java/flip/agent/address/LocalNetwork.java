@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Interfaces and addresses of this host at one moment, beside those of the configuration. */
@@ -283,12 +284,59 @@ final class LocalNetwork {
                                 name));
     }
 
+    /** Data of this server whose interface has an address of its own, in the same version of IP. */
+    Stream<DatumName> besideOwnAddress() {
+        ImmutableSet<InetAddress> moving = moving();
+        Map<String, Boolean> known = new TreeMap<>();
+        return configured.stream()
+                .filter(
+                        it ->
+                                it.ours()
+                                        && known.computeIfAbsent(
+                                                main(it) + isIpv4(it.address()),
+                                                key ->
+                                                        hasOwnAddress(
+                                                                main(it),
+                                                                isIpv4(it.address()),
+                                                                moving)))
+                .map(Watched::name);
+    }
+
+    /** Those of the candidates that have no route out of their interface, each with a sentence. */
+    Map<DatumName, String> unroutable(Predicate<DatumName> candidate) {
+        ImmutableSet<InetAddress> moving = moving();
+        Map<String, Boolean> known = new TreeMap<>();
+        Map<DatumName, String> found = new TreeMap<>();
+        for (Watched each : configured) {
+            boolean ipv4 = isIpv4(each.address());
+            if (!each.routed()
+                    && candidate.test(each.name())
+                    && known.computeIfAbsent(
+                            main(each) + ipv4,
+                            key -> !isCutOff() && isMute(main(each), ipv4, moving))) {
+                found.put(each.name(), mute(each));
+            }
+        }
+        return found;
+    }
+
+    private ImmutableSet<InetAddress> moving() {
+        return configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
+    }
+
+    private boolean hasOwnAddress(String main, boolean ipv4, Set<InetAddress> moving) {
+        return addresses.get(main).stream()
+                .anyMatch(
+                        it ->
+                                isIpv4(it) == ipv4
+                                        && !it.isLinkLocalAddress()
+                                        && !moving.contains(it));
+    }
+
     /** Whether an interface has only addresses that move, and no route leads out of it. */
     private boolean isMute(String main, boolean ipv4, Set<InetAddress> moving) {
         return Interfaces.answersArp(main)
-                && addresses.get(main).stream()
-                        .filter(it -> isIpv4(it) == ipv4 && !it.isLinkLocalAddress())
-                        .allMatch(moving::contains)
+                && !hasOwnAddress(main, ipv4, moving)
                 && !Interfaces.hasRoute(main, ipv4);
     }
 

@@ -8,6 +8,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -159,6 +160,25 @@ class MissingCardTest {
                 .as("what came to a server meanwhile")
                 .filteredOn(change -> change.address().equals(FIRST))
                 .allMatch(change -> change.host().equals("flip1"));
+    }
+
+    /** As after an expired DHCP lease: the address stayed, and had no route to any client. */
+    @Test
+    void theAddressLeavesACardThatHasLostItsOwnAddress() {
+        List<String> servers = List.of("flip", "flip1", "flip2");
+        fixture.cluster(
+                servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, "driver"));
+        servers.forEach(this::addCard);
+        Netns owner = fixture.host("flip1").namespace();
+        owner.ip("address", "add", "198.51.100.1/24", "dev", CARD);
+        fixture.agents().startAll();
+        awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
+
+        owner.ip("-4", "address", "flush", "dev", CARD);
+
+        awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
+        owner.ip("address", "add", "198.51.100.1/24", "dev", CARD);
+        awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
     }
 
     private static boolean isUnfit(AgentStatus status, String server) {
