@@ -243,7 +243,14 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         boolean hasQuorum = report.epoch() > 0 && report.quorum().have() >= report.quorum().need();
         return Response.json(
                 okIf(hasQuorum),
-                GSON.toJson(Map.of("health", report.health(), "problems", report.problems())));
+                GSON.toJson(
+                        Map.of(
+                                "health",
+                                report.health(),
+                                "outages",
+                                report.outages(),
+                                "problems",
+                                report.problems())));
     }
 
     private static HttpResponseStatus okIf(boolean well) {
