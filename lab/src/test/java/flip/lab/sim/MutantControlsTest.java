@@ -277,7 +277,7 @@ class MutantControlsTest {
                                 SMALL.chaos(4)
                                         .only(JITTER)
                                         .timings(Swarm.timing(500, 2000, 100, 0, 3)),
-                        1),
+                        19),
                 new Control(
                         "a quorum that lacks one voter",
                         QUORUM_LACKS_ONE,
@@ -288,7 +288,7 @@ class MutantControlsTest {
                         "a vote before the voter's own grant ended",
                         GRANT_IS_FORGOTTEN,
                         () -> SMALL,
-                        30,
+                        28,
                         true));
     }
 

@@ -62,7 +62,7 @@ class RandomControlsTest {
                         Rule.WAIT_AFTER_GENERATION,
                         LONG_GUARD.sizes(5).always(LOST_DISK, ISOLATION).only(CRASH, PARTITION),
                         3),
-                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 10),
+                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 149),
                 of(
                         Rule.CHANGE_ONLY_ON_CHOSEN,
                         SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),

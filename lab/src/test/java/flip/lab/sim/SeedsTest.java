@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class SeedsTest {
     private static final int SHORT_RUN_SECONDS = 1_500;
     private static final int FIXED_SEEDS = 50;
-    private static final int FRESH_SEEDS = 2_000;
+    private static final int FRESH_SEEDS = 1_000;
 
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {

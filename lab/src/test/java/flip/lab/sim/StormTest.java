@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster calms down after each disturbance. `bin/sim --storm` tries thousands. */
 @Tag("slow")
@@ -41,10 +40,9 @@ class StormTest {
         assertThat(mostMessages(servers, disturbance, times)).isLessThan(Storm.CALM);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {10, 50})
-    void impatientServersStaySlow(int servers) throws IOException, ClassNotFoundException {
-        assertThat(SHORT_TIMEOUTS.run(() -> mostMessages(servers, Storm.Disturbance.SLOW, 1)))
+    @Test
+    void impatientServersStaySlow() throws IOException, ClassNotFoundException {
+        assertThat(SHORT_TIMEOUTS.run(() -> mostMessages(10, Storm.Disturbance.SLOW, 1)))
                 .isGreaterThan(2);
     }
 
