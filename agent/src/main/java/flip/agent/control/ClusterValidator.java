@@ -2,6 +2,8 @@ package flip.agent.control;
 
 import com.google.common.collect.EvictingQueue;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.net.NetworkPaths;
+import flip.agent.os.IpAddress;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
@@ -95,7 +97,8 @@ public final class ClusterValidator {
                                 || !(atStart || agreed.view().isUp(it)));
         return host.whyNotOffered(agreed.clusterSpec(), next)
                 .or(() -> askOthers(asked, next))
-                .or(() -> whyQuorumIsLost(agreed, servers));
+                .or(() -> whyQuorumIsLost(agreed, servers))
+                .or(() -> whyNoPathIsLeft(servers));
     }
 
     /**
@@ -129,6 +132,28 @@ public final class ClusterValidator {
                         "changes the `ip` or `port` of "
                                 + String.join(", ", moved)
                                 + ", and is refused: no quorum would be left. Change one server at a time, and restart its agent");
+    }
+
+    private Optional<String> whyNoPathIsLeft(List<Server> next) {
+        List<NetworkPaths.LostPath> lost = cluster.lostPaths();
+        return next.stream()
+                .filter(
+                        server ->
+                                server.hosts().stream()
+                                        .allMatch(it -> isLost(server.id(), it, lost)))
+                .findFirst()
+                .map(
+                        server ->
+                                "leaves "
+                                        + server.id()
+                                        + " only network paths that are lost, and is refused: repair one first");
+    }
+
+    private static boolean isLost(
+            ServerId server, String address, List<NetworkPaths.LostPath> lost) {
+        return IpAddress.parse(address)
+                .filter(it -> lost.contains(new NetworkPaths.LostPath(server, it.inetAddress())))
+                .isPresent();
     }
 
     private Optional<String> askOthers(Set<ServerId> servers, ClusterSpec next) {

@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import flip.agent.net.KeyRing;
+import flip.agent.net.NetworkPaths;
 import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
@@ -55,6 +56,9 @@ public interface ClusterAccess {
 
     /** Sends a message about keys or validation, past the node. */
     void send(ServerId to, Message.Body body);
+
+    /** Addresses from which nothing arrives here, although their servers are heard. */
+    List<NetworkPaths.LostPath> lostPaths();
 
     void useKeys(KeyRing keys);
 }

@@ -2,6 +2,7 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSet;
 import flip.agent.net.KeyRing;
+import flip.agent.net.NetworkPaths;
 import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
@@ -122,6 +123,11 @@ public final class NodeGateway implements ClusterAccess {
     @Override
     public void send(ServerId to, Message.Body body) {
         submit(present -> present.node().controlMessages().send(to, body));
+    }
+
+    @Override
+    public List<NetworkPaths.LostPath> lostPaths() {
+        return query(RunningNode::lostPaths);
     }
 
     @Override

@@ -197,6 +197,11 @@ public final class RunningNode implements AutoCloseable {
         return node;
     }
 
+    /** Only on the event loop. */
+    List<NetworkPaths.LostPath> lostPaths() {
+        return List.copyOf(addresses.lostPaths());
+    }
+
     public SealedEndpoint endpoint() {
         return endpoint;
     }

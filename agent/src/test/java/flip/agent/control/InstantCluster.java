@@ -8,6 +8,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.net.KeyRing;
+import flip.agent.net.NetworkPaths;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.script.ScriptResolver;
 import flip.membership.Notice.ProposalEnded;
@@ -47,6 +48,7 @@ final class InstantCluster implements ClusterAccess {
     final ClusterKeys keys;
     final CommandExecutor commandExecutor;
     volatile ClusterSpec document;
+    volatile List<NetworkPaths.LostPath> lostPaths = List.of();
 
     /** Answers whether moves are complete. */
     volatile Predicate<List<Move>> arrival = moves -> true;
@@ -135,6 +137,11 @@ final class InstantCluster implements ClusterAccess {
         others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets, TIMEOUT))
                 .received(settings.self(), body)
                 .ifPresent(answer -> keys.received(to, answer));
+    }
+
+    @Override
+    public List<NetworkPaths.LostPath> lostPaths() {
+        return lostPaths;
     }
 
     @Override

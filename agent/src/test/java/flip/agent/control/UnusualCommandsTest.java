@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.net.InetAddresses;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.SharedSecrets;
 import flip.agent.net.KeyRing;
+import flip.agent.net.NetworkPaths;
 import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
@@ -253,6 +255,20 @@ class UnusualCommandsTest {
                 .asString()
                 .contains("no quorum would be left");
         assertThat(refusalOf(three, file.replace("\"port\": 3", "\"port\": 4"))).isEmpty();
+    }
+
+    @Test
+    void aFileWithoutTheLastWorkingPathIsRefused(@TempDir Path other) {
+        InstantCluster three = new InstantCluster(other);
+        three.lostPaths =
+                List.of(
+                        new NetworkPaths.LostPath(
+                                new ServerId("b"), InetAddresses.forString("127.0.0.1")));
+
+        assertThat(refusalOf(three, InstantCluster.FILE.formatted(other)))
+                .get()
+                .asString()
+                .contains("leaves b only network paths that are lost");
     }
 
     private static Optional<String> refusalOf(InstantCluster of, String file) {
