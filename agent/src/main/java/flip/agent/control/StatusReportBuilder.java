@@ -95,7 +95,8 @@ public final class StatusReportBuilder {
                 HealthCondition health = conditions.healthOf(system);
                 (health.fitness() == Fitness.WAITING ? warnings : problems)
                         .add(health.sentence(server, system));
-                if (server.equals(status.self())) {
+                // A warning must not replace a problem: a silent port would look healthy.
+                if (server.equals(status.self()) && health.fitness() != Fitness.WAITING) {
                     troubles.remove(health.reason());
                 }
             }
