@@ -18,6 +18,13 @@ public interface AdminService {
      */
     String plan(List<String> down, List<String> up);
 
+    /**
+     * Encodes the metrics. Never waits for the node.
+     *
+     * @param accept value of the header {@code Accept}; empty if there is none
+     */
+    MetricsResponse metrics(String accept);
+
     /** Returns the recording of this node since its start, which can be replayed. */
     byte[] dump();
 

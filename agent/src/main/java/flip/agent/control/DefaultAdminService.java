@@ -10,6 +10,7 @@ import flip.agent.api.ConfigReport;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Explanation;
 import flip.agent.api.KeyReport;
+import flip.agent.api.MetricsResponse;
 import flip.agent.api.PlanPreview;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
@@ -28,6 +29,7 @@ import flip.systems.catalog.ClusterSpec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -163,6 +165,12 @@ public final class DefaultAdminService implements AdminService {
     @Override
     public CompletableFuture<KeyReport> keys() {
         return commandExecutor.keys();
+    }
+
+    @Override
+    public MetricsResponse metrics(String accept) {
+        return new MetricsResponse(
+                "text/plain; version=0.0.4; charset=utf-8", ByteBuffer.allocate(0));
     }
 
     @Override

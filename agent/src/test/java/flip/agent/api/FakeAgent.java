@@ -49,6 +49,11 @@ public interface FakeAgent extends AdminService {
     }
 
     @Override
+    default MetricsResponse metrics(String accept) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     default byte[] dump() {
         throw new AssertionError("nobody asks for a dump");
     }
