@@ -57,7 +57,7 @@ public interface AdminService {
      * Carries out a command, without making the caller wait. It may fail with {@link
      * CommandException}.
      */
-    CompletableFuture<CommandResponse> execute(CommandRequest request);
+    CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller);
 
     /** Asks all servers for the ids of their keys, without making the caller wait. */
     CompletableFuture<KeyReport> keys();

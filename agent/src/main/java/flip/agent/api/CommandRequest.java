@@ -106,4 +106,10 @@ public final class CommandRequest {
         }
         throw new IllegalArgumentException("revision must be a whole number");
     }
+
+    /** Whether only the management socket takes this command. */
+    public boolean isSocketOnly() {
+        return !Set.of("drain", "undrain", "move", "failback", "ban", "unban", "pause", "resume")
+                .contains(text("command"));
+    }
 }

@@ -3,6 +3,7 @@ package flip.agent.control;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
@@ -119,8 +120,8 @@ public final class CommandExecutor {
         return later(() -> keys.report(proposals.agreed()));
     }
 
-    public CompletableFuture<CommandResponse> execute(CommandRequest request) {
-        return later(() -> carryOut(request));
+    public CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller) {
+        return later(() -> carryOut(request, caller));
     }
 
     private <T> CompletableFuture<T> later(Supplier<T> work) {
@@ -132,8 +133,8 @@ public final class CommandExecutor {
         return Threads.supplyAsync(work).whenComplete((result, fault) -> places.release());
     }
 
-    private CommandResponse carryOut(CommandRequest request) {
-        String user = TextSanitizer.printable(request.optional("author").orElse("api"));
+    private CommandResponse carryOut(CommandRequest request, Caller caller) {
+        String user = TextSanitizer.printable(caller.name());
         String author = Ascii.truncate(user, MAX_USER_LENGTH, "") + "@" + host.self();
         Agreed agreed = proposals.agreed();
         if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.agent.api.AdminService;
+import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.api.ConfigReport;
@@ -158,8 +159,8 @@ public final class DefaultAdminService implements AdminService {
     }
 
     @Override
-    public CompletableFuture<CommandResponse> execute(CommandRequest request) {
-        return commandExecutor.execute(request);
+    public CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller) {
+        return commandExecutor.execute(request, caller);
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import flip.agent.api.AdminService;
 import flip.agent.api.ApiJson;
+import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.RecoveryReport;
@@ -147,7 +148,9 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
             FullHttpRequest request, QueryStringDecoder uri) {
         if (uri.path().equals(ORDERS) && request.method().equals(HttpMethod.POST)) {
             String body = request.content().toString(StandardCharsets.UTF_8);
-            return Optional.of(source.execute(CommandRequest.of(body)));
+            return Optional.of(
+                    source.execute(
+                            CommandRequest.of(body), new Caller(System.getProperty("user.name"))));
         }
         return uri.path().equals("/v1/keys") && request.method().equals(HttpMethod.GET)
                 ? Optional.of(source.keys())

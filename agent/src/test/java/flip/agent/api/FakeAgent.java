@@ -24,7 +24,7 @@ public interface FakeAgent extends AdminService {
     }
 
     @Override
-    default CompletableFuture<CommandResponse> execute(CommandRequest request) {
+    default CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller) {
         throw refusal();
     }
 

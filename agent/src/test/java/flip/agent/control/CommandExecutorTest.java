@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
@@ -46,7 +47,8 @@ class CommandExecutorTest {
 
     private static CommandResponse order(CommandExecutor commandExecutor, String fields) {
         return commandExecutor
-                .execute(CommandRequest.of("{" + fields.replace('\'', '"') + "}"))
+                .execute(
+                        CommandRequest.of("{" + fields.replace('\'', '"') + "}"), new Caller("ann"))
                 .join();
     }
 

@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import flip.agent.api.ApiJson;
+import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
 import flip.agent.config.AgreedSpecReader;
@@ -35,7 +36,10 @@ public final class CommandFuzz {
     private static void give(InstantCluster cluster, String body) {
         ClusterConfig before = cluster.document.configuration();
         try {
-            ApiJson.write(cluster.commandExecutor.execute(CommandRequest.of(body)).join());
+            ApiJson.write(
+                    cluster.commandExecutor
+                            .execute(CommandRequest.of(body), new Caller("ann"))
+                            .join());
         } catch (IllegalArgumentException | CompletionException e) {
             Throwable refusal = e instanceof CompletionException ? e.getCause() : e;
             boolean isInWords =

@@ -1,5 +1,6 @@
 package flip.agent.control;
 
+import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.api.PlanPreview;
@@ -81,7 +82,8 @@ final class InstantCluster implements ClusterAccess {
     /** Gives an order. Its fields have apostrophes for quotes. */
     CommandResponse order(String fields) {
         return commandExecutor
-                .execute(CommandRequest.of("{" + fields.replace('\'', '"') + "}"))
+                .execute(
+                        CommandRequest.of("{" + fields.replace('\'', '"') + "}"), new Caller("ann"))
                 .join();
     }
 

@@ -1,0 +1,18 @@
+package flip.agent.api;
+
+/** A request with a field that is missing, unknown or wrong. Nothing has happened. */
+public final class BadRequestException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    private final String field;
+
+    public BadRequestException(String field, String message) {
+        super(message);
+        this.field = field;
+    }
+
+    /** Name of the JSON field or query parameter; empty if the whole body is wrong. */
+    public String field() {
+        return field;
+    }
+}
