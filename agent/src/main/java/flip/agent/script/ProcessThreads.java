@@ -19,6 +19,10 @@ public final class ProcessThreads {
     private final ExecutorService pool;
     private final ScheduledThreadPoolExecutor timer;
 
+    /** Not the timer: no kill may wait behind a burst of starts. */
+    private final ScheduledThreadPoolExecutor starter =
+            new ScheduledThreadPoolExecutor(1, Threads.factory("flip-starter"));
+
     public ProcessThreads(String name) {
         this(Threads.factory(name));
     }
@@ -34,6 +38,7 @@ public final class ProcessThreads {
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         timer.prestartAllCoreThreads(); // Later there may be no thread to be had.
+        starter.prestartAllCoreThreads();
     }
 
     /**
@@ -48,6 +53,25 @@ public final class ProcessThreads {
             // The host is out of processes ("unable to create native thread"), which passes. Or the
             // agent is ending.
             return false;
+        }
+    }
+
+    /**
+     * Runs a task on another thread, without waiting for that thread. While hundreds of scripts
+     * start, making their threads takes a second.
+     *
+     * @param onFailure runs instead if no thread can be had
+     */
+    void startAsync(Runnable task, Runnable onFailure) {
+        try {
+            starter.execute(
+                    () -> {
+                        if (!start(task)) {
+                            onFailure.run();
+                        }
+                    });
+        } catch (RejectedExecutionException e) {
+            onFailure.run();
         }
     }
 
@@ -83,6 +107,7 @@ public final class ProcessThreads {
 
     /** Cancels all tasks that are due later. Callers that still need them run them themselves. */
     public void shutdown() {
+        starter.shutdown();
         pool.shutdown();
         timer.shutdown();
     }

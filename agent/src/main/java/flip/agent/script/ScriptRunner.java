@@ -226,11 +226,16 @@ public final class ScriptRunner implements AutoCloseable {
      */
     private void begin(ScriptExecution execution, RunQueue turns) {
         turns.working().add(execution);
-        if (!threads.start(() -> work(execution))) {
-            turns.working().remove(execution);
-            execution.refuse(
-                    "script %s cannot be started: %s"
-                            .formatted(execution.asked().script(), StartFailure.OUT_OF_PROCESSES));
+        threads.startAsync(() -> work(execution), () -> refuse(execution, turns));
+    }
+
+    private synchronized void refuse(ScriptExecution execution, RunQueue turns) {
+        turns.working().remove(execution);
+        execution.refuse(
+                "script %s cannot be started: %s"
+                        .formatted(execution.asked().script(), StartFailure.OUT_OF_PROCESSES));
+        if (!stopping) {
+            beginNext(turns);
         }
     }
 

@@ -343,4 +343,29 @@ class ScriptRunnerTest {
         long pid = Long.parseLong(Files.readString(scripts.folder.resolve("child")).strip());
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
     }
+
+    /** The caller is the node, which lost its lease while it made the threads of 200 scripts. */
+    @Test
+    void theCallerDoesNotMakeTheThreadOfARun() throws IOException {
+        scripts.with("quick", "true");
+        CompletableFuture<Thread> maker = new CompletableFuture<>();
+        ProcessThreads threads =
+                new ProcessThreads(
+                        task -> {
+                            maker.complete(Thread.currentThread());
+                            return new Thread(task);
+                        });
+
+        try (ScriptRunner own =
+                new ScriptRunner(
+                        new ScriptResolver(List.of(scripts.folder)),
+                        scripts.scratch,
+                        TestScripts.LONG,
+                        threads,
+                        new HostProcesses())) {
+            own.run(scripts.asked("quick", TestScripts.LONG), line -> {}).join();
+        }
+
+        assertThat(maker.join()).isNotSameAs(Thread.currentThread());
+    }
 }
