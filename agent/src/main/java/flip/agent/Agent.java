@@ -1,6 +1,7 @@
 package flip.agent;
 
 import flip.agent.address.AddressWatch;
+import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.DefaultPaths;
 import flip.agent.config.Guarantees;
@@ -34,6 +35,7 @@ import flip.agent.runtime.WarmUpCluster;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.EventJournal;
+import flip.agent.telemetry.Events;
 import flip.agent.telemetry.Logging;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
@@ -159,7 +161,12 @@ final class Agent {
                 ConfigReconciler configReconciler = commandExecutor.configReconciler();
                 EventJournal events = new EventJournal(settings.dataDir());
                 ScriptRunner runner = new ScriptRunner(programs.folders())) {
-            Logging.record(events);
+            Events.recordIn(events);
+            Events.of(EventCode.AGENT_STARTED)
+                    .with("server", settings.self())
+                    .with("version", FlipVersion.ofJar())
+                    .with("pid", ProcessHandle.current().pid())
+                    .publish("the agent starts: flip {}", FlipVersion.ofJar());
             adminService.attach(events);
 
             keys.load();

@@ -2,6 +2,7 @@ package flip.agent.api;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Answers what the management socket asks of the agent. Callers wait for each answer, so the event
@@ -42,6 +43,15 @@ public interface AdminService {
 
     /** Returns the first events after the one with that id, oldest first. Ask again for more. */
     List<EventRecord> events(long afterId);
+
+    /**
+     * Passes each new event to a listener, in the order of the ids. {@link #events} has the event
+     * by then. The listener may run on the thread of the node, so it must not block.
+     */
+    Subscription subscribe(Consumer<EventRecord> listener);
+
+    /** Returns the latest failovers and planned moves, oldest first. */
+    List<Failover> failovers();
 
     /** Reports the document in force. */
     ConfigReport config();

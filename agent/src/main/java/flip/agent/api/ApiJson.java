@@ -1,6 +1,7 @@
 package flip.agent.api;
 
 import com.google.gson.FieldNamingPolicy;
+import com.google.gson.FormattingStyle;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
@@ -23,7 +24,15 @@ public final class ApiJson {
                     .setPrettyPrinting()
                     .create();
 
+    private static final Gson COMPACT =
+            GSON.newBuilder().setFormattingStyle(FormattingStyle.COMPACT).create();
+
     private ApiJson() {}
+
+    /** Writes JSON without line breaks. */
+    public static String writeLine(Object answer) {
+        return TextSanitizer.printableJson(COMPACT.toJson(answer));
+    }
 
     public static String write(Object answer) {
         return TextSanitizer.printableJson(GSON.toJson(answer));

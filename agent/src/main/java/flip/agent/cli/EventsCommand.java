@@ -109,8 +109,8 @@ final class EventsCommand implements Callable<Integer> {
                                             : "%s  %-7s  %s"
                                                     .formatted(
                                                             format.format(time),
-                                                            event.kind(),
-                                                            event.text()));
+                                                            event.code().label(),
+                                                            event.message()));
                 }
             }
         } while (events.length > 0);

@@ -10,12 +10,14 @@ import flip.agent.api.CommandResponse;
 import flip.agent.api.ConfigReport;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Explanation;
+import flip.agent.api.Failover;
 import flip.agent.api.KeyReport;
 import flip.agent.api.MetricsResponse;
 import flip.agent.api.PlanPreview;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.Subscription;
 import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
 import flip.agent.os.FlipVersion;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -141,11 +144,17 @@ public final class DefaultAdminService implements AdminService {
 
     @Override
     public List<EventRecord> events(long afterId) {
-        try {
-            return events.orElseThrow().after(afterId);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return events.orElseThrow().after(afterId);
+    }
+
+    @Override
+    public Subscription subscribe(Consumer<EventRecord> listener) {
+        return events.orElseThrow().subscribe(listener);
+    }
+
+    @Override
+    public List<Failover> failovers() {
+        return events.orElseThrow().failovers();
     }
 
     @Override

@@ -1,155 +1,150 @@
 package flip.agent.telemetry;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
-import flip.agent.os.FileAccess;
+import flip.agent.api.Failover;
+import flip.agent.api.Subscription;
 import flip.agent.os.TextSanitizer;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The latest events of this server, in two files of {@code data_dir}. A line has id, time, kind and
- * text, with tabs between them. Nobody waits for the disk to write. Thread-safe.
+ * The latest events and failovers of this server, kept in {@code data_dir}. No method waits for the
+ * disk. Thread-safe.
  */
 public final class EventJournal implements AutoCloseable {
-    /** Size at which the newer file replaces the older one. */
-    static final int MAX_BYTES = 512 * 1024;
-
     /** Most events in one answer. */
     static final int MAX_EVENTS = 1000;
 
+    /** Most failovers in an answer. */
+    static final int MAX_FAILOVERS = 200;
+
+    /**
+     * Most events with one code about single data in a {@link #BURST_PERIOD}. Otherwise one move of
+     * thousands of addresses would push all history out.
+     */
+    static final int MAX_BURST = 100;
+
+    private static final Duration BURST_PERIOD = Duration.ofSeconds(10);
     private static final int MAX_TEXT_LENGTH = 2000;
-    private static final int TAIL_BYTES = 16 * 1024;
+    private static final Logger log = LoggerFactory.getLogger(EventJournal.class);
 
-    private final Path newer;
-    private final Path older;
-    private final BoundedAsyncAppender queue;
-    private long lastId;
+    private final JournalFile<EventRecord> events;
+    private final JournalFile<Failover> failovers;
+    private final List<Consumer<EventRecord>> listeners = new CopyOnWriteArrayList<>();
+    private final Multiset<EventCode> burst = EnumMultiset.create(EventCode.class);
+    private Instant burstStart = Instant.EPOCH;
 
+    /** Reads the files. */
     public EventJournal(Path dataDir) {
-        newer = dataDir.resolve("events");
-        older = dataDir.resolve("events.old");
-        queue =
-                new BoundedAsyncAppender(
-                        "flip-events",
-                        this::append,
-                        BoundedAsyncAppender.MAX_BYTES,
-                        count ->
-                                add(
-                                        "agent",
-                                        count
-                                                + " events are missing here: the disk did not take them"));
+        events =
+                new JournalFile<>(
+                        dataDir.resolve("events"), EventRecord.class, this::reportUnwritten);
+        failovers =
+                new JournalFile<>(
+                        dataDir.resolve("failovers"), Failover.class, this::reportUnwritten);
         try {
-            for (Path file : List.of(older, newer)) {
-                read(file, TAIL_BYTES).forEach(event -> lastId = Math.max(lastId, event.id()));
-            }
+            events.load();
+            failovers.load();
         } catch (IOException e) {
-            add("agent", "earlier events cannot be read: " + e);
+            add(
+                    Instant.now(),
+                    EventCode.FILE_FAILED,
+                    "earlier events cannot be read: " + e,
+                    Map.of());
         }
-        queue.submit("\n"); // A crash may have left half a line.
-    }
-
-    synchronized void add(String kind, String text) {
-        String line =
-                ++lastId
-                        + "\t"
-                        + Instant.now().truncatedTo(ChronoUnit.MILLIS)
-                        + "\t"
-                        + kind
-                        + "\t"
-                        + Ascii.truncate(TextSanitizer.printable(text), MAX_TEXT_LENGTH, "...")
-                        + "\n";
-        queue.submit(line);
     }
 
     /** The first events after the one with that id. */
-    public List<EventRecord> after(long id) throws IOException {
-        long from;
-        synchronized (this) {
-            if (id == lastId) {
-                return List.of();
-            }
-            from = id > lastId ? 0 : id; // The files were deleted.
-        }
-        // The newer one first: if it is renamed meanwhile, its events come twice, and are not lost.
-        Stream<EventRecord> latest = read(newer, 2 * MAX_BYTES);
-        return Stream.concat(read(older, 2 * MAX_BYTES), latest)
-                .filter(event -> event.id() > from)
-                .distinct()
-                .limit(MAX_EVENTS)
-                .toList();
+    public List<EventRecord> after(long id) {
+        long from = id > events.lastId() ? 0 : id; // The files were deleted.
+        return events.after(from).limit(MAX_EVENTS).toList();
     }
 
-    /** Reads the end of a file, and skips damaged lines. */
-    private static Stream<EventRecord> read(Path file, int bytes) throws IOException {
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || isForeign(file)) {
-            return Stream.of();
-        }
-        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            in.skipNBytes(Math.max(0, Files.size(file) - bytes));
-            String text = new String(in.readNBytes(bytes), StandardCharsets.UTF_8);
-            return Pattern.compile("(?m)^(\\d{1,18})\t([\\dT:.-]+Z)\t(\\w+)\t(.*)\n")
-                    .matcher(text)
-                    .results()
-                    .filter(it -> isTime(it.group(2)))
-                    .map(
-                            it ->
-                                    new EventRecord(
-                                            Long.parseLong(it.group(1)),
-                                            it.group(2),
-                                            it.group(3),
-                                            TextSanitizer.printable(it.group(4))));
-        }
+    /** Adds a listener for new events. It runs on the thread that publishes, and must not block. */
+    public Subscription subscribe(Consumer<EventRecord> listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
     }
 
-    private static boolean isTime(String text) {
-        try {
-            Instant unused = Instant.parse(text);
-            return true;
-        } catch (DateTimeParseException e) {
-            return false;
-        }
+    /** The latest failovers, oldest first. */
+    public List<Failover> failovers() {
+        return failovers.after(failovers.lastId() - MAX_FAILOVERS).toList();
     }
 
-    private static boolean isForeign(Path file) {
-        return FileAccess.of(file, LinkOption.NOFOLLOW_LINKS)
-                .filter(FileAccess::isForeign)
-                .isPresent();
+    /** Adds a failover, or replaces the one with its id. */
+    public void put(Failover failover) {
+        failovers.put(failover.id(), failover);
     }
 
     /** Waits a moment for the last events. */
     @Override
     public void close() {
-        queue.stop();
+        events.close();
+        failovers.close();
     }
 
-    private void append(byte[] line) throws IOException {
-        if (isForeign(newer)) {
-            throw new IOException(newer + " belongs to another user");
+    synchronized void add(
+            Instant time, EventCode code, String message, Map<String, String> fields) {
+        if (Duration.between(burstStart, time).abs().compareTo(BURST_PERIOD) > 0) {
+            burst.clear();
+            burstStart = time;
         }
-        if (newer.toFile().length() > MAX_BYTES) {
-            Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
+        boolean isOfOneDatum = fields.containsKey("datum") && !fields.containsKey("count");
+        int earlier = isOfOneDatum ? burst.add(code, 1) : 0;
+        if (earlier < MAX_BURST) {
+            append(time, code, message, fields);
+        } else if (earlier == MAX_BURST) {
+            append(
+                    time,
+                    EventCode.EVENTS_DROPPED,
+                    "more " + code.label() + " events follow, but only in the log",
+                    Map.of());
         }
-        if (Files.notExists(newer, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createFile(
-                    newer,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
+    }
+
+    private void append(Instant time, EventCode code, String message, Map<String, String> fields) {
+        EventRecord event =
+                new EventRecord(
+                        events.lastId() + 1,
+                        time.truncatedTo(ChronoUnit.MILLIS).toString(),
+                        code,
+                        code.severity(),
+                        printable(message),
+                        Maps.transformValues(fields, EventJournal::printable));
+        events.put(event.id(), event);
+        for (Consumer<EventRecord> listener : listeners) {
+            try {
+                listener.accept(event);
+            } catch (RuntimeException e) { // A reader's fault must not stop the node.
+                listeners.remove(listener);
+                log.warn("a listener for events has failed, and is removed", e);
+            }
         }
-        // Not through a FileChannel, which an interrupt would close before the last events.
-        Files.write(newer, line, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private void reportUnwritten(long count) {
+        add(
+                Instant.now(),
+                EventCode.FILE_FAILED,
+                count + " events will be missing after a restart: the disk did not take them",
+                Map.of());
+    }
+
+    private static String printable(String text) {
+        return Ascii.truncate(TextSanitizer.printable(text), MAX_TEXT_LENGTH, "...");
     }
 }

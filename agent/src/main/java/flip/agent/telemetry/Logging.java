@@ -7,8 +7,6 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import com.google.common.collect.ImmutableMap;
-import flip.agent.os.FlipVersion;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -21,20 +19,6 @@ import org.slf4j.LoggerFactory;
 /** Configuration of Logback. All other code logs through SLF4J. */
 public final class Logging extends ContextAwareBase implements Configurator {
     private static final String CONSOLE = "console";
-
-    /** Kind of event for each logger. What a driver or a job prints could push all others out. */
-    private static final ImmutableMap<String, String> KINDS =
-            ImmutableMap.<String, String>builder()
-                    .put("flip.node", "cluster")
-                    .put("flip.votes", "vote")
-                    .put("flip.health", "health")
-                    .put("flip.moves", "move")
-                    .put("flip.scripts", "script")
-                    .put("flip.drivers", "driver")
-                    .put("flip.watch", "driver")
-                    .put("flip.agent", "agent")
-                    .put("flip.orders", "order")
-                    .buildOrThrow();
 
     private static volatile Optional<BoundedAsyncAppender> queue = Optional.empty();
 
@@ -67,21 +51,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
         setConsole(loggers(), Level.convertAnSLF4JLevel(level), appender::submit);
     }
 
-    /** Keeps the lines that are events, whatever the level of the log is. */
-    public static void record(EventJournal file) {
-        setAppender(
-                loggers(),
-                "events",
-                Level.INFO,
-                event -> {
-                    String kind = KINDS.get(event.getLoggerName());
-                    if (kind != null) {
-                        file.add(kind, String.valueOf(event.getFormattedMessage()));
-                    }
-                });
-        file.add("agent", "the agent starts: flip " + FlipVersion.ofJar());
-    }
-
     /** Waits up to a second for the last lines. A second caller waits for the first. */
     public static synchronized void stop() {
         queue.ifPresent(BoundedAsyncAppender::stop);
@@ -99,9 +68,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     private static void setConsole(LoggerContext loggers, Level level, Consumer<String> output) {
-        // Events need INFO, even if the console shows less.
-        loggers.getLogger("flip")
-                .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.INFO : Level.DEBUG);
+        loggers.getLogger("flip").setLevel(level);
         LogLayout layout = new LogLayout(isJournal());
         setAppender(loggers, CONSOLE, level, event -> output.accept(layout.doLayout(event)));
     }

@@ -2,6 +2,7 @@ package flip.agent.api;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Agent for a test, which overrides the answers that it needs. This agent has joined no cluster, so
@@ -66,5 +67,15 @@ public interface FakeAgent extends AdminService {
     @Override
     default RecoveryReport recovery() {
         throw new AssertionError("nobody asks for a recovery");
+    }
+
+    @Override
+    default Subscription subscribe(Consumer<EventRecord> listener) {
+        return () -> {};
+    }
+
+    @Override
+    default List<Failover> failovers() {
+        return List.of();
     }
 }

@@ -3,8 +3,10 @@ package flip.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
+import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
+import flip.agent.api.Severity;
 import flip.agent.http.AdminBindException;
 import flip.agent.http.AdminServer;
 import java.io.PrintWriter;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,15 +43,18 @@ class EventsCommandTest {
     }
 
     private static EventRecord event(long id, Duration age, String text) {
-        return new EventRecord(id, Instant.now().minus(age).toString(), "health", text);
+        return new EventRecord(
+                id,
+                Instant.now().minus(age).toString(),
+                EventCode.SERVER_UNFIT,
+                Severity.WARNING,
+                text,
+                Map.of());
     }
 
     @Test
     void sinceLeavesOutWhatIsOlder() throws AdminBindException {
-        assertThat(lines("--since", "1h"))
-                .singleElement()
-                .asString()
-                .endsWith("  health   " + RECENT.text());
+        assertThat(lines("--since", "1h")).singleElement().asString().endsWith(RECENT.message());
     }
 
     @Test
@@ -72,7 +78,7 @@ class EventsCommandTest {
                 new PrintWriter(text) {
                     @Override
                     public boolean checkError() {
-                        return text.toString().contains(LATER.text());
+                        return text.toString().contains(LATER.message());
                     }
                 };
         try (AdminServer server = AdminServer.bind(folder.resolve("flip.sock"), new Telling())) {

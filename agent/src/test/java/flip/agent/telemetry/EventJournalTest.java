@@ -1,14 +1,19 @@
 package flip.agent.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
+import flip.agent.api.Subscription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,16 +23,14 @@ class EventJournalTest {
     @Test
     void eventsOutliveARestartAndHalfALine() throws IOException {
         try (EventJournal first = new EventJournal(folder)) {
-            first.add("move", "one\n9\tforged");
-            await().until(() -> first.after(0).size() == 1);
+            add(first, "one\n9\tforged");
         }
-        Files.writeString(folder.resolve("events"), "2\t2026", StandardOpenOption.APPEND);
+        Files.writeString(folder.resolve("events"), "{\"id\":2,\"ti", StandardOpenOption.APPEND);
 
         try (EventJournal second = new EventJournal(folder)) {
-            second.add("move", "two");
+            add(second, "two");
 
-            await().until(() -> second.after(0).size() == 2);
-            assertThat(second.after(1)).extracting(EventRecord::text).containsExactly("two");
+            assertThat(second.after(1)).extracting(EventRecord::message).containsExactly("two");
         }
     }
 
@@ -35,7 +38,7 @@ class EventJournalTest {
     void closingWritesTheLastEvents() throws IOException {
         try (EventJournal file = new EventJournal(folder)) {
             for (int count = 0; count < 20; count++) {
-                file.add("move", "last");
+                add(file, "last");
             }
         }
 
@@ -48,24 +51,21 @@ class EventJournalTest {
     void theOldestEventsMakeRoom() throws IOException {
         try (EventJournal file = new EventJournal(folder)) {
             for (int count = 1; count <= 1000; count++) {
-                long id = count;
-                file.add("script", "x".repeat(1900));
-                if (id % 100 == 0) {
-                    await().until(() -> !file.after(id - 1).isEmpty());
-                }
+
+                add(file, "x".repeat(1900));
             }
 
             assertThat(file.after(0))
-                    .hasSizeBetween(EventJournal.MAX_BYTES / 2000, EventJournal.MAX_BYTES / 950);
+                    .hasSizeBetween(JournalFile.MAX_BYTES / 2000, JournalFile.MAX_BYTES / 950);
         }
     }
 
     @Test
     void aDamagedFileCannotControlTheTerminal() throws IOException {
-        Files.writeString(folder.resolve("events"), "1\t2026-01-01T00:00:00Z\tmove\t\033[2J\n");
+        Files.writeString(folder.resolve("events"), line(1, "2026-01-01T00:00:00Z", "\033[2J"));
 
         try (EventJournal file = new EventJournal(folder)) {
-            assertThat(file.after(0).get(0).text()).endsWith("[2J").doesNotContain("\033");
+            assertThat(file.after(0).get(0).message()).endsWith("[2J").doesNotContain("\033");
         }
     }
 
@@ -73,25 +73,75 @@ class EventJournalTest {
     void aLineWithADamagedTimeIsSkipped() throws IOException {
         Files.writeString(
                 folder.resolve("events"),
-                "1\t2026-19-01T00:00:00Z\tmove\tone\n2\t2026-01-01T00:00:00Z\tmove\ttwo\n");
+                line(1, "2026-19-01T00:00:00Z", "one") + line(2, "2026-01-01T00:00:00Z", "two"));
 
         try (EventJournal file = new EventJournal(folder)) {
-            assertThat(file.after(0)).extracting(EventRecord::text).containsExactly("two");
+            assertThat(file.after(0)).extracting(EventRecord::message).containsExactly("two");
         }
     }
 
     @Test
     void theFileOfAnotherUserIsNeitherReadNorWritten() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
-        String forged = "1\t2026-01-01T00:00:00Z\tmove\tforged\n";
+        String forged = line(1, "2026-01-01T00:00:00Z", "forged");
         Path events = Files.writeString(folder.resolve("events"), forged);
         Files.setAttribute(events, "unix:uid", 4242);
 
         try (EventJournal file = new EventJournal(folder)) {
-            file.add("move", "real");
-            assertThat(file.after(0)).isEmpty();
+            add(file, "real");
+            assertThat(file.after(0)).extracting(EventRecord::message).containsExactly("real");
         }
 
         assertThat(events).hasContent(forged);
+    }
+
+    @Test
+    void aListenerFindsItsEventAndOutlivesABrokenOne() {
+        List<EventRecord> seen = new ArrayList<>();
+        try (EventJournal journal = new EventJournal(folder)) {
+            journal.subscribe(
+                    event -> {
+                        throw new IllegalStateException("broken");
+                    });
+            Subscription subscription =
+                    journal.subscribe(event -> seen.addAll(journal.after(event.id() - 1)));
+
+            add(journal, "one");
+            subscription.close();
+            add(journal, "two");
+        }
+
+        assertThat(seen).extracting(EventRecord::message).containsExactly("one");
+    }
+
+    @Test
+    void aBurstAboutThousandsOfDataKeepsTheHistory() {
+        try (EventJournal journal = new EventJournal(folder)) {
+            add(journal, "history");
+            Instant now = Instant.now();
+
+            for (int datum = 0; datum < 5000; datum++) {
+                journal.add(now, EventCode.SCRIPT_RAN, "burst", Map.of("datum", "d" + datum));
+            }
+            journal.add(now.plusSeconds(60), EventCode.SCRIPT_RAN, "later", Map.of("datum", "d"));
+
+            assertThat(journal.after(0))
+                    .extracting(EventRecord::message)
+                    .hasSize(EventJournal.MAX_BURST + 3)
+                    .startsWith("history")
+                    .endsWith("more script_ran events follow, but only in the log", "later");
+        }
+    }
+
+    private static void add(EventJournal journal, String message) {
+        journal.add(Instant.now(), EventCode.SERVER_UP, message, Map.of());
+    }
+
+    private static String line(long id, String time, String message) {
+        return
+"""
+{"id":%d,"time":"%s","code":"server_up","severity":"info","message":"%s","fields":{}}
+"""
+                .formatted(id, time, message);
     }
 }
