@@ -2,11 +2,12 @@ package flip.agent;
 
 import flip.agent.address.AddressWatch;
 import flip.agent.api.EventCode;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.DefaultPaths;
 import flip.agent.config.Guarantees;
 import flip.agent.config.Settings;
-import flip.agent.config.json.Problem;
 import flip.agent.control.ClusterKeys;
 import flip.agent.control.CommandExecutor;
 import flip.agent.control.ConfigReconciler;
@@ -112,12 +113,17 @@ final class Agent {
                 new CommandExecutor(config, new HostValidator(settings, hooks::find), link, keys);
         this.configReloader =
                 new ConfigReloader(config, settings, commandExecutor.configReconciler());
-        List<String> warnings =
+        List<Problem> warnings =
                 Stream.concat(
                                 settings.warnings().stream()
                                         .filter(it -> !it.isUnsafe())
-                                        .map(Problem::line),
-                                programs.leftOver(settings.clusterSpec()).stream())
+                                        .map(
+                                                it ->
+                                                        Problem.of(
+                                                                ProblemCode.CONFIG_WARNING,
+                                                                it.line())),
+                                programs.leftOver(settings.clusterSpec()).stream()
+                                        .map(it -> Problem.of(ProblemCode.PROGRAM_UNLISTED, it)))
                         .toList();
         this.adminService =
                 new DefaultAdminService(
@@ -144,8 +150,8 @@ final class Agent {
                 ProcessHandle.current().pid());
         log.info("data_dir is {}", settings.dataDir());
         Guarantees.of(settings.clusterSpec()).sentences().forEach(line -> log.info("{}", line));
-        warnings.forEach(line -> log.warn("{}", line));
-        configReloader.problems().forEach(line -> log.error("{}", line));
+        warnings.forEach(it -> log.warn("{}", it.message()));
+        configReloader.problems().forEach(it -> log.error("{}", it.message()));
     }
 
     /** Runs the agent to its end, and returns the exit code. */

@@ -3,6 +3,7 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import flip.agent.api.Problem;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.Commands;
 import flip.agent.config.LocalIdSource;
@@ -190,7 +191,9 @@ class AgentClusterTest {
 
         awaitHealthy("flip", "flip1", "flip2");
         await().atMost(BOUND).until(() -> report("flip3").quorum().have() == 3);
-        assertThat(report("flip3").problems()).anyMatch(it -> it.contains("was removed"));
+        assertThat(report("flip3").problems())
+                .extracting(Problem::message)
+                .anyMatch(it -> it.contains("was removed"));
     }
 
     /** Until then its messages have no effect. */
@@ -263,6 +266,7 @@ class AgentClusterTest {
         running("flip").agent().reload();
 
         assertThat(report("flip").problems())
+                .extracting(Problem::message)
                 .singleElement()
                 .asString()
                 .contains("has errors, and is refused");
@@ -280,13 +284,17 @@ class AgentClusterTest {
         for (String key : List.of("type", "alive")) {
             Files.writeString(file("flip1"), correct.replace('"' + key + '"', '"' + key + "x\""));
             running("flip1").agent().reload();
-            assertThat(report("flip1").problems()).anyMatch(it -> it.contains(key + "x"));
+            assertThat(report("flip1").problems())
+                    .extracting(Problem::message)
+                    .anyMatch(it -> it.contains(key + "x"));
 
             stop("flip1");
             start("flip1");
 
             awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
-            assertThat(report("flip1").problems()).anyMatch(it -> it.contains(key + "x"));
+            assertThat(report("flip1").problems())
+                    .extracting(Problem::message)
+                    .anyMatch(it -> it.contains(key + "x"));
             assertThat(report("flip1").configurationVersion()).isZero();
         }
         Files.writeString(file("flip1"), correct);
@@ -347,7 +355,9 @@ class AgentClusterTest {
         start("flip1");
 
         awaitHeld("flip1-192.168.0.1");
-        assertThat(report("flip1").warnings()).anyMatch(it -> it.contains("longer than the guard"));
+        assertThat(report("flip1").warnings())
+                .extracting(Problem::message)
+                .anyMatch(it -> it.contains("longer than the guard"));
     }
 
     @Test

@@ -44,11 +44,11 @@ class PackageDependenciesTest {
             dump        ->
             driver      -> script disk
             plugins     -> script
-            address     -> driver script config
+            address     -> api driver script config
             hooks       -> script plugins config
             health      -> hooks
             telemetry   -> api
-            runtime     -> address config disk driver dump health hooks net plugins script
+            runtime     -> address api config disk driver dump health hooks net plugins script
             control     -> runtime api config config.json disk driver dump net script telemetry
             http        -> api config
             cli.common  -> api config

@@ -5,6 +5,8 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.ResourceAgentReader;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
@@ -96,7 +98,7 @@ public final class HostMonitor implements AutoCloseable {
     /** Look at the scripts and drivers. A file system that hangs must not hold up the others. */
     private Future<?> resourceAgents = CompletableFuture.completedFuture(null);
 
-    private volatile ImmutableList<String> toolProblems = ImmutableList.of();
+    private volatile ImmutableList<Problem> toolProblems = ImmutableList.of();
 
     /** Looks that are still due. Below zero, it counts those that were left out. */
     private final AtomicInteger looksDue = new AtomicInteger(POLLS_AFTER_CHANGE);
@@ -127,7 +129,7 @@ public final class HostMonitor implements AutoCloseable {
     private ImmutableSet<String> unprotected = ImmutableSet.of();
 
     private volatile ImmutableSet<DatumName> outdated = ImmutableSet.of();
-    private volatile ImmutableList<String> problems = ImmutableList.of();
+    private volatile ImmutableList<Problem> problems = ImmutableList.of();
 
     /**
      * Look that has not begun.
@@ -236,10 +238,10 @@ public final class HostMonitor implements AutoCloseable {
         outdated = names;
     }
 
-    /** Sentences about the addresses and scripts of this host. */
-    public List<String> problems() {
+    /** Problems of the addresses and scripts of this host. */
+    public List<Problem> problems() {
         changed();
-        return ImmutableList.<String>builder().addAll(problems).addAll(toolProblems).build();
+        return ImmutableList.<Problem>builder().addAll(problems).addAll(toolProblems).build();
     }
 
     /**
@@ -420,8 +422,8 @@ public final class HostMonitor implements AutoCloseable {
     }
 
     /** A `down` that cannot start leaves an address here that belongs to another server. */
-    private ImmutableList<String> toolProblems(ClusterSpec present) {
-        List<String> problems = new ArrayList<>();
+    private ImmutableList<Problem> toolProblems(ClusterSpec present) {
+        List<Problem> problems = new ArrayList<>();
         for (SystemSpec spec : present.systems().values()) {
             for (String resourceAgent :
                     ImmutableSet.of(
@@ -435,7 +437,8 @@ public final class HostMonitor implements AutoCloseable {
                                 it ->
                                         "system %s needs %s, which cannot be started: %s"
                                                 .formatted(spec.name(), resourceAgent, it))
-                        .ifPresent(problems::add);
+                        .map(it -> Problem.of(ProblemCode.PROGRAM_MISSING, it))
+                        .ifPresent(it -> problems.add(it.with("system", spec.name())));
             }
         }
         return ImmutableList.copyOf(problems);

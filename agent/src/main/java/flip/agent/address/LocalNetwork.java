@@ -11,6 +11,8 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.WatchedAddresses.Watched;
 import flip.agent.os.Interfaces;
@@ -230,10 +232,10 @@ final class LocalNetwork {
     }
 
     /** Sentences about addresses that are here, and do not work as they should. */
-    ImmutableList<String> problems(Set<DatumName> outdated) {
+    ImmutableList<Problem> problems(Set<DatumName> outdated) {
         ImmutableSetMultimap<InetAddress, String> expected =
                 configured.stream().collect(toImmutableSetMultimap(Watched::address, this::main));
-        ImmutableList.Builder<String> problems = ImmutableList.builder();
+        ImmutableList.Builder<Problem> problems = ImmutableList.builder();
         for (Watched each : configured) {
             Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address()))
                     .stream()
@@ -247,13 +249,12 @@ final class LocalNetwork {
                 .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
         for (Watched each : first.values()) {
             if (isMute(main(each), isIpv4(each.address()), expected.keySet())) {
-                problems.add(mute(each));
+                problems.add(
+                        Problem.of(ProblemCode.ADDRESS_UNROUTABLE, mute(each))
+                                .withDatum(each.name()));
             }
         }
-        own.stream()
-                .filter(it -> isCutOff())
-                .map("the other servers are not reached: no carrier on interface %s"::formatted)
-                .forEach(problems::add);
+        own.stream().filter(it -> isCutOff()).map(LocalNetwork::noCarrier).forEach(problems::add);
         return problems.build();
     }
 
@@ -270,18 +271,24 @@ final class LocalNetwork {
         return address instanceof Inet4Address;
     }
 
-    private static String stray(Watched each, String name) {
-        return "%s is on interface %s of this host, too, and flip does not remove it there: run `%s`"
-                .formatted(
-                        each.name(),
-                        name,
-                        ShellQuoting.line(
-                                "ip",
-                                "address",
-                                "del",
-                                each.address().getHostAddress(),
-                                "dev",
-                                name));
+    private static Problem noCarrier(String name) {
+        return Problem.of(
+                        ProblemCode.NO_CARRIER,
+                        "the other servers are not reached: no carrier on interface " + name)
+                .with("interface", name);
+    }
+
+    private static Problem stray(Watched each, String name) {
+        String message =
+                "%s is on interface %s of this host, too, and flip does not remove it there"
+                        .formatted(each.name(), name);
+        String command =
+                ShellQuoting.line(
+                        "ip", "address", "del", each.address().getHostAddress(), "dev", name);
+        return Problem.of(ProblemCode.ADDRESS_MISPLACED, message)
+                .withRemedy("Run `" + command + "`.")
+                .withDatum(each.name())
+                .with("interface", name);
     }
 
     /** Data of this server whose interface has an address of its own, in the same version of IP. */

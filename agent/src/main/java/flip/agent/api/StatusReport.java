@@ -2,18 +2,22 @@ package flip.agent.api;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answer to {@code GET /v1/status}: one server, for its operator. The agent writes it. The commands
  * read it, and load no other class of the agent for that.
  *
  * @param server that reports
+ * @param time of day at which the node was in this state, as in RFC 3339
+ * @param ageMs time since then. Above ping_timeout, the verdict is critical
  * @param agent its process
  * @param health the verdict
  * @param outages data that are on no server. Of those that another server lacks, only the first are
  *     known
- * @param problems why the verdict is not {@link Health#HEALTHY}, a sentence each
+ * @param problems why the verdict is not {@link Health#HEALTHY}, the worst first
  * @param warnings what the operator should know although all works
+ * @param orders of operators that are in force
  * @param phase sweeping, running, leaving or ended
  * @param identity random number of the server with its disk
  * @param incarnation number of the life of that identity
@@ -35,11 +39,14 @@ import java.util.Map;
  */
 public record StatusReport(
         String server,
+        String time,
+        long ageMs,
         AgentProcess agent,
         Health health,
         List<OutageReport> outages,
-        List<String> problems,
-        List<String> warnings,
+        List<Problem> problems,
+        List<Problem> warnings,
+        List<OrderReport> orders,
         String phase,
         String identity,
         long incarnation,
@@ -66,7 +73,7 @@ public record StatusReport(
         /** A quorum is reached, but something is wrong. */
         @com.google.gson.annotations.SerializedName("degraded")
         DEGRADED,
-        /** A datum is on no server, or no quorum is reached. */
+        /** A datum is on no server, no quorum is reached, or the node stalls. */
         @com.google.gson.annotations.SerializedName("critical")
         CRITICAL
     }
@@ -109,6 +116,7 @@ public record StatusReport(
      *
      * @param state up, down, out or unknown, as agreed
      * @param sinceMs time since that took effect here
+     * @param sinceExact false if this agent did not see the change, so that it may be older
      * @param incarnation as agreed
      * @param voter whether its vote counts
      * @param reached whether there was a round trip within ping_timeout
@@ -118,10 +126,15 @@ public record StatusReport(
      * @param problems problems that the server tells all others: data_missing, detour, other_file
      * @param settled the epoch for which the server last said that it settled; -1 for none
      * @param suspected whether the agent suspects it, because it does not answer
+     * @param arbiter whether it only votes, and carries no system
+     * @param checks agreed result of its checks, for each system that it carries
+     * @param links of another server, its addresses as heard from here; of this server, its probed
+     *     interfaces
      */
     public record ServerReport(
             String state,
             long sinceMs,
+            boolean sinceExact,
             long incarnation,
             boolean voter,
             boolean reached,
@@ -130,25 +143,62 @@ public record StatusReport(
             boolean leased,
             List<String> problems,
             long settled,
-            boolean suspected) {
+            boolean suspected,
+            boolean arbiter,
+            Map<String, CheckReport> checks,
+            List<LinkReport> links) {
         /** The server lacks data that belong to it. */
         public static final String DATA_MISSING = "data_missing";
     }
 
     /**
+     * Result of the checks of one server for one system.
+     *
+     * @param fitness fit, waiting, avoided, falling, rising or unfit
+     * @param reason why the server is not fit; may be empty
+     */
+    public record CheckReport(String fitness, String reason) {}
+
+    /**
+     * A network path or an interface.
+     *
+     * @param name address, host name, or name of the interface
+     */
+    public record LinkReport(String name, boolean working) {}
+
+    /**
+     * An order of an operator. Names that do not apply are empty. Times are as in RFC 3339.
+     *
+     * @param kind drain, ban, move or pause
+     * @param until null if it lasts until it is undone
+     */
+    public record OrderReport(
+            String kind,
+            String server,
+            String system,
+            String group,
+            String author,
+            String reason,
+            String since,
+            @Nullable String until) {}
+
+    /**
      * One system.
      *
      * @param type shard, replicate or singleton
+     * @param resource what its data are
      * @param noQuorumPolicy freeze or stop
      * @param data by id
      */
-    public record SystemReport(String type, String noQuorumPolicy, Map<String, DatumReport> data) {}
+    public record SystemReport(
+            String type, Resource resource, String noQuorumPolicy, Map<String, DatumReport> data) {}
 
     /**
      * One datum: its planned owners, and its state on this server.
      *
      * @param group name of the data group with which it moves
      * @param intended servers that should hold it, by the plan
+     * @param held servers that are known to hold it now
      * @param here down, acquiring, alive, releasing, failed or unknown
      * @param failures of its script here, in a row
      * @param lastFailure reason of the last failure; empty after a success
@@ -157,6 +207,7 @@ public record StatusReport(
     public record DatumReport(
             String group,
             List<String> intended,
+            List<String> held,
             String here,
             int failures,
             String lastFailure,

@@ -1,6 +1,7 @@
 package flip.agent.cli;
 
 import com.google.common.base.Ascii;
+import flip.agent.api.Problem;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.StatusReport.DriverReport;
@@ -33,11 +34,11 @@ final class StatusTable {
     List<String> lines(StatusReport report) {
         List<String> lines = new ArrayList<>();
         lines.add(Terminal.wrapped(verdict(report), columns));
-        for (String problem : report.problems()) {
-            lines.add(textColors.warning(Terminal.wrapped("  " + problem, columns)));
+        for (Problem problem : report.problems()) {
+            lines.add(textColors.warning(Terminal.wrapped("  " + problem.message(), columns)));
         }
-        for (String warning : report.warnings()) {
-            lines.add(textColors.faint(Terminal.wrapped("  " + warning, columns)));
+        for (Problem warning : report.warnings()) {
+            lines.add(textColors.faint(Terminal.wrapped("  " + warning.message(), columns)));
         }
         add(lines, data(report));
         add(lines, servers(report));

@@ -9,6 +9,8 @@ import com.google.common.collect.Sets;
 import flip.agent.api.ApiJson;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.KeyReport;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.Settings;
 import flip.agent.config.SharedSecrets;
 import flip.agent.config.json.Json;
@@ -127,8 +129,11 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** Reason why this server lacks a key of the cluster, or why a stored key is unsafe. */
-    Optional<String> problem() {
-        return Optional.of(trouble).filter(it -> !it.isEmpty()).or(this::weakKey);
+    Optional<Problem> problem() {
+        return Optional.of(trouble)
+                .filter(it -> !it.isEmpty())
+                .map(it -> Problem.of(ProblemCode.KEY_MISSING, it))
+                .or(this::weakKey);
     }
 
     @Override
@@ -137,24 +142,23 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** The reader of the file finds the weak keys in it. A stored one may have left the file. */
-    private Optional<String> weakKey() {
+    private Optional<Problem> weakKey() {
         return secrets.stream()
                 .filter(it -> isStored && !isTrial)
                 .flatMap(
                         it ->
                                 SharedSecrets.weakness(it)
-                                        .map(
-                                                why ->
-                                                        "the cluster accepts key %s, which %s, and can be guessed: use another, and run `%s`"
-                                                                .formatted(
-                                                                        KeyRing.id(it),
-                                                                        why,
-                                                                        flip(
-                                                                                KEY,
-                                                                                "remove",
-                                                                                KeyRing.id(it))))
+                                        .map(why -> weak(KeyRing.id(it), why))
                                         .stream())
                 .findFirst();
+    }
+
+    private static Problem weak(String id, String why) {
+        return Problem.of(
+                        ProblemCode.KEY_WEAK,
+                        "the cluster accepts key %s, which %s, and can be guessed"
+                                .formatted(id, why))
+                .withRemedy("Use another key, and run `" + flip(KEY, "remove", id) + "`.");
     }
 
     /** Takes the keys of a file that was read again. Returns whether a restart would use them. */
@@ -164,11 +168,13 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** Says so if a server with this file alone would use other keys than the cluster. */
-    Optional<String> warning() {
+    Optional<Problem> warning() {
         boolean fits = secrets.containsAll(configured) && configured.contains(secrets.get(0));
         return Optional.of(
-                        "only `flip key` changes the keys of this cluster. The configuration file has others, for a start with an empty data_dir: "
-                                + remedy())
+                        Problem.of(
+                                        ProblemCode.KEY_DRIFT,
+                                        "only `flip key` changes the keys of this cluster. The configuration file has others, for a start with an empty data_dir")
+                                .withRemedy("On this server, " + remedy() + "."))
                 .filter(it -> isStored && !fits);
     }
 

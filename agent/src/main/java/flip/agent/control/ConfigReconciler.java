@@ -2,6 +2,8 @@ package flip.agent.control;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.CommandException;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.SharedSecrets;
 import flip.agent.os.TextSanitizer;
@@ -62,7 +64,7 @@ public final class ConfigReconciler implements AutoCloseable {
     private Future<?> next = CompletableFuture.completedFuture(null);
 
     /** Reason why the file was refused that was read last; empty if it was taken. */
-    private volatile String refusal = "";
+    private volatile Optional<Problem> refusal = Optional.empty();
 
     ConfigReconciler(
             LocalConfigFile ownFile,
@@ -112,15 +114,10 @@ public final class ConfigReconciler implements AutoCloseable {
     }
 
     /** Problems for the status. */
-    public List<String> problems() {
-        return Stream.concat(Stream.of(refusal), keys.problem().stream())
-                .filter(it -> !it.isEmpty())
+    public List<Problem> problems() {
+        return Stream.of(refusal, keys.problem(), keys.warning())
+                .flatMap(Optional::stream)
                 .toList();
-    }
-
-    /** Warnings for the status. */
-    public List<String> warnings() {
-        return keys.warning().stream().toList();
     }
 
     private void reconcile() {
@@ -171,7 +168,7 @@ public final class ConfigReconciler implements AutoCloseable {
         }
         boolean agrees = ownFile.agreesWith(agreed);
         if (agrees) {
-            refusal = "";
+            refusal = Optional.empty();
         }
         boolean hasKeys = keys.follow(agreed);
         Optional<Duration> untilOrdersEnd = endOrders(agreed);
@@ -185,7 +182,7 @@ public final class ConfigReconciler implements AutoCloseable {
     private boolean take(Read read, Agreed agreed) {
         ClusterSpec file = read.file();
         long version = file.configuration().version();
-        refusal = "";
+        refusal = Optional.empty();
         if (!read.mayWait()) {
             ownFile.read(file); // Its time of change may be the same as before.
         }
@@ -193,10 +190,10 @@ public final class ConfigReconciler implements AutoCloseable {
         if (decision instanceof ConfigFilePolicy.Stale stale) {
             refuse(
                     "is stale, and is refused: it would take back later changes of "
-                            + ConfigDifferences.sentence(stale.reverted())
-                            + ". Run `flip config --save`, and edit again. If you mean it, run `flip apply --yes "
+                            + ConfigDifferences.sentence(stale.reverted()),
+                    "Run `flip config --save`, and edit again. If you mean it, run `flip apply --yes "
                             + ownFile.path()
-                            + "`");
+                            + "`.");
             return true;
         }
         if (!(decision instanceof ConfigFilePolicy.Propose)) {
@@ -234,7 +231,7 @@ public final class ConfigReconciler implements AutoCloseable {
                     || (read.mayWait() && e.code().equals(CommandException.UNKNOWN))) {
                 return false; // Mostly by the same file, from another server.
             }
-            refuse("is not in force: " + e.getMessage() + ". Reload it again later");
+            refuse("is not in force: " + e.getMessage(), "Reload it again later.");
         } catch (IllegalArgumentException e) {
             refuse("is refused: " + e.getMessage());
         }
@@ -252,13 +249,21 @@ public final class ConfigReconciler implements AutoCloseable {
             refuse(
                     "differs from the configuration in force, whose version is "
                             + agreed.fileVersion()
-                            + ": nothing changes until its `version` is higher than that");
+                            + ": nothing changes until its `version` is higher than that",
+                    "Raise `version` and reload, or run `flip config --save` to drop the changes.");
         }
     }
 
     private void refuse(String why) {
-        refusal = ownFile.path() + " " + why;
-        log.error("{}", refusal);
+        refuse(why, "Correct that, and reload the agent again.");
+    }
+
+    private void refuse(String why, String remedy) {
+        Problem problem =
+                Problem.of(ProblemCode.CONFIG_REFUSED, ownFile.path() + " " + why)
+                        .withRemedy(remedy);
+        refusal = Optional.of(problem);
+        log.error("{}", problem.line());
     }
 
     /** Ends the orders whose time is over. Returns the pause until the next look for that. */

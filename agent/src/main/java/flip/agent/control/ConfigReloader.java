@@ -1,11 +1,12 @@
 package flip.agent.control;
 
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.RestartKeys;
 import flip.agent.config.Settings;
-import flip.agent.config.json.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +30,10 @@ public final class ConfigReloader implements Runnable {
     private final ConfigReconciler configReconciler;
 
     /** Says so if the file had errors at the last reading. */
-    private volatile List<String> refusal;
+    private volatile List<Problem> refusal;
 
     /** Unsafe settings at the last reading. Those of the start stay in force, too. */
-    private volatile List<String> unsafe = List.of();
+    private volatile List<Problem> unsafe = List.of();
 
     public ConfigReloader(Path config, Settings settings, ConfigReconciler configReconciler) {
         this.config = config;
@@ -41,25 +42,30 @@ public final class ConfigReloader implements Runnable {
         refusal = refusal(config, settings.fileErrors());
     }
 
-    /** The line for the status, with the first errors; none without errors. */
-    private static List<String> refusal(Path config, List<Problem> problems) {
-        return problems.stream()
-                .filter(Problem::isError)
-                .limit(MAX_SHOWN_ERRORS)
-                .map(Problem::line)
-                .reduce((a, b) -> a + "; " + b)
-                .map(
-                        errors ->
-                                config
-                                        + " has errors, and is refused: the configuration in force stays. "
-                                        + errors)
-                .stream()
-                .toList();
+    /** The problem of a file with errors; none without. */
+    private static List<Problem> refusal(Path config, List<flip.agent.config.json.Problem> found) {
+        List<String> errors =
+                found.stream()
+                        .filter(it -> it.isError())
+                        .limit(MAX_SHOWN_ERRORS)
+                        .map(it -> it.line())
+                        .toList();
+        String message =
+                config
+                        + " has errors, and is refused: the configuration in force stays. "
+                        + String.join("; ", errors);
+        return errors.isEmpty()
+                ? List.of()
+                : List.of(Problem.of(ProblemCode.CONFIG_REFUSED, message));
+    }
+
+    private static List<Problem> unsafe(Settings read) {
+        return read.unsafe().stream().map(it -> Problem.of(ProblemCode.CONFIG_UNSAFE, it)).toList();
     }
 
     /** Problems for the status: unsafe settings, and a file that was refused. */
-    public List<String> problems() {
-        return Stream.of(settings.unsafe(), unsafe, refusal, configReconciler.problems())
+    public List<Problem> problems() {
+        return Stream.of(unsafe(settings), unsafe, refusal, configReconciler.problems())
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
@@ -70,7 +76,7 @@ public final class ConfigReloader implements Runnable {
         ReadResult readResult =
                 ConfigurationFile.read(
                         config, new LocalIdSource.Named(settings.self().value()), false);
-        for (Problem problem : readResult.problems()) {
+        for (var problem : readResult.problems()) {
             if (problem.isError()) {
                 log.error("{}", problem.line());
             } else {
@@ -95,15 +101,16 @@ public final class ConfigReloader implements Runnable {
             log.warn("{}: needs a restart: {}", config, String.join(", ", restart));
         }
         // An operator must not believe that a reload has revoked a key or a program.
-        Stream<String> notRevoked =
+        Stream<Problem> notRevoked =
                 restart.stream()
                         .filter(Set.of("key", "programs", "scripts_dir")::contains)
                         .map(
                                 key ->
                                         "the old `"
                                                 + key
-                                                + "` is in force until this agent is restarted");
-        unsafe = Stream.concat(read.unsafe().stream(), notRevoked).toList();
+                                                + "` is in force until this agent is restarted")
+                        .map(it -> Problem.of(ProblemCode.RESTART_NEEDED, it));
+        unsafe = Stream.concat(unsafe(read).stream(), notRevoked).toList();
         configReconciler.reload(read.clusterSpec());
     }
 }

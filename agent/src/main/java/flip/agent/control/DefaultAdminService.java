@@ -14,12 +14,15 @@ import flip.agent.api.Failover;
 import flip.agent.api.KeyReport;
 import flip.agent.api.MetricsResponse;
 import flip.agent.api.PlanPreview;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.Subscription;
 import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
+import flip.agent.net.NetworkPaths;
 import flip.agent.os.FlipVersion;
 import flip.agent.runtime.NodeGateway;
 import flip.agent.runtime.RunningNode;
@@ -33,14 +36,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Answers what the management socket asks. The node is asked on its own event loop. */
 public final class DefaultAdminService implements AdminService {
@@ -48,8 +53,7 @@ public final class DefaultAdminService implements AdminService {
     private final NodeGateway link;
     private final CommandExecutor commandExecutor;
     private final StepRecorder stepRecorder;
-    private final List<String> warnings;
-    private final Supplier<List<String>> reload;
+    private final List<Supplier<List<Problem>>> problemSources = new CopyOnWriteArrayList<>();
     private volatile Optional<EventJournal> events = Optional.empty();
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
 
@@ -63,13 +67,21 @@ public final class DefaultAdminService implements AdminService {
             NodeGateway link,
             CommandExecutor commandExecutor,
             StepRecorder stepRecorder,
-            List<String> warnings,
-            Supplier<List<String>> reload) {
+            List<Problem> warnings,
+            Supplier<List<Problem>> reload) {
         this.link = link;
         this.commandExecutor = commandExecutor;
         this.stepRecorder = stepRecorder;
-        this.warnings = List.copyOf(warnings);
-        this.reload = reload;
+        addProblemSource(() -> warnings);
+        addProblemSource(reload);
+    }
+
+    /**
+     * Adds a source of problems and warnings to the status. Any thread asks it, and often, so it
+     * must not block.
+     */
+    public void addProblemSource(Supplier<List<Problem>> source) {
+        problemSources.add(source);
     }
 
     /** Takes another node, with its drivers, to answer for. */
@@ -95,15 +107,17 @@ public final class DefaultAdminService implements AdminService {
                 Maps.transformValues(drivers.get(), DefaultAdminService::toReport);
         Map<String, Long> counts = counts(present);
         Optional<String> diskTrouble = present.node().disk().problem();
-        List<String> troubles =
-                Stream.concat(present.hostProblems().stream(), reload.get().stream()).toList();
-        List<String> all =
-                Stream.of(
-                                warnings,
-                                present.warnings(),
-                                commandExecutor.configReconciler().warnings())
-                        .flatMap(List::stream)
-                        .toList();
+        List<Problem> problems = new ArrayList<>(present.hostProblems());
+        problemSources.forEach(source -> problems.addAll(source.get()));
+        present.node()
+                .node()
+                .healthProblems()
+                .forEach(it -> problems.add(Problem.of(ProblemCode.UNFIT, it)));
+        present.node()
+                .node()
+                .linkProblems()
+                .forEach(it -> problems.add(Problem.of(ProblemCode.LINK_SILENT, it)));
+        List<NetworkPaths.LostPath> lostPaths = present.lostPaths();
         return () ->
                 StatusReportBuilder.report(
                         status,
@@ -120,8 +134,10 @@ public final class DefaultAdminService implements AdminService {
                                         known,
                                         status.outdatedSystems()),
                                 diskTrouble,
-                                troubles,
-                                all,
+                                problems,
+                                lostPaths,
+                                clusterSpec.configuration().roster().servers(),
+                                Instant.now(),
                                 clusterSpec.configuration().file().version(),
                                 clusterSpec.revision().constraints(),
                                 clusterSpec.systems().values()));

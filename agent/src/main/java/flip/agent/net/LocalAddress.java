@@ -29,7 +29,6 @@ final class LocalAddress {
                 ? Optional.empty()
                 : Optional.of(
                         address.getHostAddress()
-                                + ", on which this agent listens, is gone from this host: restore"
-                                + " it, or correct `ip` in the file and restart the agent");
+                                + ", on which this agent listens, is gone from this host");
     }
 }

@@ -35,13 +35,10 @@ public final class NetworkPaths {
 
     /** Address of a server from which nothing arrives, although the server is heard. */
     public record LostPath(ServerId server, InetAddress from) {
-        /** Start of each sentence. */
-        public static final String PREFIX = "a network path is lost: ";
 
         /** Text for the status and the log. */
         public String sentence() {
-            return PREFIX
-                    + "nothing arrives from "
+            return "a network path is lost: nothing arrives from "
                     + InetAddresses.toAddrString(from)
                     + " of "
                     + server;

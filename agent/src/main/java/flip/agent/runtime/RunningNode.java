@@ -2,9 +2,10 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
-import com.google.common.collect.Streams;
 import flip.agent.address.AddressWatch;
 import flip.agent.address.HostMonitor;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.Settings;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -31,13 +32,13 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,11 @@ public final class RunningNode implements AutoCloseable {
 
     private static final String IN_USE_BEFORE =
             " is on this host already, and stays: flip takes it over when the cluster is formed";
+
+    private static final String REMOVED =
+            " was missing on this host for seconds: another program removes it, or this agent hung";
+    private static final String PUT_BACK =
+            " belongs to another server, but another program puts it on this host again and again";
 
     private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
 
@@ -198,7 +204,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Only on the event loop. */
-    List<NetworkPaths.LostPath> lostPaths() {
+    public List<NetworkPaths.LostPath> lostPaths() {
         return List.copyOf(addresses.lostPaths());
     }
 
@@ -206,45 +212,28 @@ public final class RunningNode implements AutoCloseable {
         return endpoint;
     }
 
-    /**
-     * Warnings for the status: unnoticed claims of other hosts, addresses in use, slow releases.
-     * Only on the event loop.
-     */
-    public List<String> warnings() {
-        Stream<String> inUse =
-                node.view().isFormed()
-                        ? Stream.of()
-                        : present.stream().map(name -> name + IN_USE_BEFORE);
-        return Streams.concat(
-                        watch.problem().stream(), inUse, node.slowReleases().warnings().stream())
-                .toList();
+    /** Problems of this host that any thread may ask for. That may take milliseconds. */
+    public List<Problem> hostProblems() {
+        List<Problem> problems = new ArrayList<>(hostMonitor.problems());
+        endpoint.problem()
+                .ifPresent(it -> problems.add(Problem.of(ProblemCode.LISTEN_ADDRESS_LOST, it)));
+        watch.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.WATCH_FAILED, it)));
+        plugins.problems().forEach(it -> problems.add(Problem.of(ProblemCode.PLUGIN_FAILED, it)));
+        returning.forEach(
+                name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
+        removedNanos
+                .keySet()
+                .forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
+        if (!node.view().isFormed()) {
+            present.forEach(
+                    name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
+        }
+        problems.addAll(node.slowReleases().warnings());
+        return problems;
     }
 
-    /** Problems of this host that the node does not see. */
-    public List<String> hostProblems() {
-        return Stream.of(
-                        endpoint.problem().stream(),
-                        addresses.lostPaths().stream().map(NetworkPaths.LostPath::sentence),
-                        node.node().healthProblems().stream(),
-                        plugins.problems().stream(),
-                        hostMonitor.problems().stream(),
-                        node.node().linkProblems().stream(),
-                        returning.stream().map(RunningNode::putBack),
-                        removedNanos.keySet().stream().map(RunningNode::removed))
-                .flatMap(it -> it)
-                .toList();
-    }
-
-    private static String removed(DatumName name) {
-        return name
-                + " was missing on this host for seconds: another program removes it, or this"
-                + " agent hung";
-    }
-
-    private static String putBack(DatumName name) {
-        return name
-                + " belongs to another server, but another program puts it on this host again and"
-                + " again";
+    private static Problem problem(ProblemCode code, DatumName name, String predicate) {
+        return Problem.of(code, name + predicate).withDatum(name);
     }
 
     /** Passes an event to the node. */

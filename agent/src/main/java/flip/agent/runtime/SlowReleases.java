@@ -4,6 +4,8 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.ResourceAgentReader;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
@@ -102,7 +104,7 @@ final class SlowReleases implements AutoCloseable {
         } else if (acquired.remove(name)) {
             if (isTooSlow(name, outcome.took())) {
                 if (slow.isEmpty()) { // Thousands may follow.
-                    log.warn("{}", warning(name, outcome.took()));
+                    log.warn("{}", warning(name, outcome.took()).line());
                 }
                 slow.put(name, outcome.took());
                 scheduleWrite();
@@ -130,7 +132,7 @@ final class SlowReleases implements AutoCloseable {
     }
 
     /** One warning for each system, about its slowest datum. */
-    List<String> warnings() {
+    List<Problem> warnings() {
         Map<String, Map.Entry<DatumName, Duration>> slowest = new TreeMap<>();
         slow.entrySet().stream()
                 .filter(it -> isTooSlow(it.getKey(), it.getValue()))
@@ -139,9 +141,13 @@ final class SlowReleases implements AutoCloseable {
         return slowest.values().stream().map(it -> warning(it.getKey(), it.getValue())).toList();
     }
 
-    private String warning(DatumName name, Duration took) {
-        return "the last down of %s took %d ms, longer than the guard of %d ms: after a cut, two servers would hold it. Make down faster, or raise `guard`"
-                .formatted(name, took.toMillis(), guard.toMillis());
+    private Problem warning(DatumName name, Duration took) {
+        String message =
+                "the last down of %s took %d ms, longer than the guard of %d ms: after a cut, two servers would hold it"
+                        .formatted(name, took.toMillis(), guard.toMillis());
+        return Problem.of(ProblemCode.RELEASE_SLOW, message)
+                .withDatum(name)
+                .with("duration_ms", took.toMillis());
     }
 
     private void scheduleWrite() {

@@ -114,7 +114,7 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
                         path ->
                                 "the cluster has used "
                                         + path
-                                        + ", which is not listed in \"programs\" on this host. It stays offered. Remove it from the cluster, wait until `down` has succeeded here, and then restart the agent")
+                                        + ", which is not listed in \"programs\" on this host. It stays offered")
                 .toList();
     }
 

@@ -17,10 +17,17 @@ public final class Reports {
     public static StatusReport of(Health health) {
         return new StatusReport(
                 "flip1",
+                "2026-01-02T03:04:05.678Z",
+                20,
                 new StatusReport.AgentProcess("1.0", 42, 61_000),
                 health,
                 List.of(),
-                health == Health.HEALTHY ? List.of() : List.of("flip2 is down"),
+                health == Health.HEALTHY
+                        ? List.of()
+                        : List.of(
+                                Problem.of(ProblemCode.SERVER_DOWN, "flip2 is down")
+                                        .with("server", "flip2")),
+                List.of(),
                 List.of(),
                 "running",
                 "0000000000000001",
@@ -37,21 +44,52 @@ public final class Reports {
                 Map.of(
                         "flip1",
                         new ServerReport(
-                                "up", 61_000, 3, true, true, 0, 0, true, List.of(), 7, false),
+                                "up",
+                                61_000,
+                                true,
+                                3,
+                                true,
+                                true,
+                                0,
+                                0,
+                                true,
+                                List.of(),
+                                7,
+                                false,
+                                false,
+                                Map.of("ip", new StatusReport.CheckReport("fit", "")),
+                                List.of()),
                         "flip2",
                         new ServerReport(
-                                "down", 5_000, 2, true, false, 9_100, 420, false, List.of(), -1,
-                                true)),
+                                "down",
+                                5_000,
+                                false,
+                                2,
+                                true,
+                                false,
+                                9_100,
+                                420,
+                                false,
+                                List.of(),
+                                -1,
+                                true,
+                                false,
+                                Map.of("ip", new StatusReport.CheckReport("fit", "")),
+                                List.of())),
                 Map.of(
                         "ip",
                         new SystemReport(
                                 "shard",
+                                Resource.ADDRESS,
                                 "freeze",
                                 Map.of(
                                         "192.168.0.1",
                                         new DatumReport(
                                                 "192.168.0.1",
                                                 List.of("flip1"),
+                                                health == Health.HEALTHY
+                                                        ? List.of("flip1")
+                                                        : List.of(),
                                                 health == Health.HEALTHY ? "alive" : "failed",
                                                 2,
                                                 "exit code 1",

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.api.Problem;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.Health;
@@ -26,6 +27,7 @@ import flip.systems.NodeStatus.SystemStatus;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,6 +102,8 @@ class StatusReportBuilderTest {
                         diskTrouble,
                         List.of(),
                         List.of(),
+                        List.of(),
+                        Instant.EPOCH,
                         status.configurationVersion(),
                         List.of(),
                         List.of()));
@@ -157,7 +161,9 @@ class StatusReportBuilderTest {
 
         StatusReport report = report();
 
-        assertThat(report.problems()).containsExactly("driver needed is starting: it waits");
+        assertThat(report.problems())
+                .extracting(Problem::message)
+                .containsExactly("driver needed is starting: it waits");
         assertThat(report.health()).isEqualTo(Health.DEGRADED);
         assertThat(StatusReport.fromJson(report.toJson())).isEqualTo(report);
     }
@@ -168,6 +174,7 @@ class StatusReportBuilderTest {
         layers = Map.of("ip", new LayersReport("d", false, LayersReport.NONE));
 
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .singleElement()
                 .asString()
                 .contains("ip should have a kernel lease", "driver d has none");
@@ -201,13 +208,17 @@ class StatusReportBuilderTest {
         otherState = "down";
 
         assertThat(report().health()).isEqualTo(Health.DEGRADED);
-        assertThat(report().problems()).containsExactly("flip1 is down");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("flip1 is down");
     }
 
     @Test
     void anotherServerWithoutALeaseIsAProblemUnlessItHasJustComeUp() {
         othersLeased = false;
-        assertThat(report().problems()).containsExactly("flip1 has no lease");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("flip1 has no lease");
 
         since = Duration.ofSeconds(2);
         assertThat(report().problems()).isEmpty();
@@ -217,7 +228,9 @@ class StatusReportBuilderTest {
     void aSuspicionDegrades() {
         suspected = true;
 
-        assertThat(report().problems()).containsExactly("flip1 does not answer flip");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("flip1 does not answer flip");
     }
 
     @Test
@@ -226,7 +239,9 @@ class StatusReportBuilderTest {
         assertThat(report().problems()).isEmpty();
 
         settled = 8;
-        assertThat(report().problems()).contains("flip1 has not carried out the last agreement");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .contains("flip1 has not carried out the last agreement");
 
         behind = Duration.ofSeconds(2);
         assertThat(report().problems()).isEmpty();
@@ -238,6 +253,7 @@ class StatusReportBuilderTest {
         inOtherCluster = true;
 
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .anyMatch(it -> it.startsWith("flip1 runs in another cluster"))
                 .noneMatch(it -> it.contains("last agreement"));
     }
@@ -246,7 +262,9 @@ class StatusReportBuilderTest {
     void aServerKnowsThatAnotherActsOnALaterView() {
         settled = 10;
 
-        assertThat(report().problems()).contains("flip has not heard of the last agreement");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .contains("flip has not heard of the last agreement");
     }
 
     @Test
@@ -255,6 +273,7 @@ class StatusReportBuilderTest {
 
         assertThat(report().health()).isEqualTo(Health.DEGRADED);
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .containsExactly(
                         "flip1 does not have all of its data yet",
                         "flip1 reaches another server only through a third: a link is cut",
@@ -272,7 +291,9 @@ class StatusReportBuilderTest {
 
         assertThat(report().health()).isEqualTo(Health.CRITICAL);
 
-        assertThat(report().problems()).containsExactly("nobody can hold ip 10.0.0.1");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("nobody can hold ip 10.0.0.1");
     }
 
     @Test
@@ -280,6 +301,7 @@ class StatusReportBuilderTest {
         here = new DatumStatus(HoldingState.ACQUIRING, 0, Optional.empty(), false);
 
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .containsExactly("ip 10.0.0.1 should be alive here and is acquiring");
     }
 
@@ -289,6 +311,7 @@ class StatusReportBuilderTest {
         leased = false;
 
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .containsExactly(
                         "flip has no lease", "ip 10.0.0.1 is not held here without a lease");
     }
@@ -298,6 +321,7 @@ class StatusReportBuilderTest {
         here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("exit code 3"), false);
 
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .containsExactly("the script of ip 10.0.0.1 failed here 2 times: exit code 3");
     }
 
@@ -306,6 +330,7 @@ class StatusReportBuilderTest {
         exclusions = ImmutableSortedSet.of(new Exclusion(OTHER, "ip", "10.0.0.1"));
 
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .containsExactly("ip 10.0.0.1 is not given to flip1, because it failed there");
     }
 
@@ -314,6 +339,7 @@ class StatusReportBuilderTest {
         rivals = ImmutableSortedMap.of(new DatumName("ip", "10.0.0.1"), "02:00:00:00:00:11");
 
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .containsExactly("ip 10.0.0.1 is also claimed by 02:00:00:00:00:11");
     }
 
@@ -329,7 +355,9 @@ class StatusReportBuilderTest {
     void aServerWithoutALeaseIsDegraded() {
         leased = false;
 
-        assertThat(report().problems()).containsExactly("flip has no lease");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("flip has no lease");
     }
 
     @Test
@@ -338,6 +366,7 @@ class StatusReportBuilderTest {
 
         assertThat(report().health()).isEqualTo(Health.CRITICAL);
         assertThat(report().problems())
+                .extracting(Problem::message)
                 .containsExactly("no quorum: 1 of 2 voters reached, 2 needed");
     }
 
@@ -347,6 +376,8 @@ class StatusReportBuilderTest {
         waitingFor = Optional.of("no answer yet from flip1");
 
         assertThat(report().health()).isEqualTo(Health.CRITICAL);
-        assertThat(report().problems()).containsExactly("waiting: no answer yet from flip1");
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("waiting: no answer yet from flip1");
     }
 }

@@ -99,6 +99,9 @@ public record AgentStatus(JsonObject json) {
     }
 
     private List<String> sentences(String kind) {
-        return json.getAsJsonArray(kind).asList().stream().map(JsonElement::getAsString).toList();
+        return json.getAsJsonArray(kind).asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .map(it -> it.get("message").getAsString() + ". " + it.get("remedy").getAsString())
+                .toList();
     }
 }

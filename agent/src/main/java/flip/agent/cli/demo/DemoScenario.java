@@ -1,5 +1,6 @@
 package flip.agent.cli.demo;
 
+import flip.agent.api.Problem;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
@@ -110,7 +111,11 @@ final class DemoScenario {
 
     private static String problems(DemoSnapshot.Server server) {
         return server.report()
-                .map(status -> String.join("; ", status.problems()))
+                .map(
+                        status ->
+                                String.join(
+                                        "; ",
+                                        status.problems().stream().map(Problem::message).toList()))
                 .filter(problems -> !problems.isEmpty())
                 .orElse("nothing yet");
     }

@@ -1,12 +1,12 @@
 package flip.agent.cli.doctor;
 
+import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.config.HostAddress;
 import flip.agent.config.Settings;
 import flip.agent.net.ListenAddress;
-import flip.agent.net.NetworkPaths;
 import flip.agent.os.HostNameResolver;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -78,11 +78,13 @@ final class MembersCheck {
         }
         agent.stream()
                 .flatMap(report -> report.problems().stream())
-                .filter(problem -> problem.startsWith(NetworkPaths.LostPath.PREFIX))
+                .filter(problem -> problem.code() == ProblemCode.PATH_LOST)
                 .map(
                         problem ->
                                 Finding.warn(
-                                        "path", problem, "check its cables, switch and firewall"))
+                                        "path",
+                                        problem.message(),
+                                        "check its cables, switch and firewall"))
                 .forEach(findings::add);
         agent.flatMap(this::missingVoters).ifPresent(findings::add);
         return findings;

@@ -1,0 +1,58 @@
+package flip.agent.api;
+
+import flip.systems.catalog.DatumName;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A fault, or a lasting condition that the operator should know.
+ *
+ * @param code stable name, for programs
+ * @param severity {@code critical} and {@code error} decide the verdict; the rest are warnings
+ * @param message what is wrong, for people. The wording may change
+ * @param remedy what to do, in whole sentences
+ * @param fields what it is about, such as {@code server}, {@code system} and {@code datum}
+ */
+public record Problem(
+        ProblemCode code,
+        Severity severity,
+        String message,
+        String remedy,
+        Map<String, String> fields) {
+    public Problem {
+        fields = Collections.unmodifiableMap(new TreeMap<>(fields));
+    }
+
+    /** Makes a problem with the severity and the usual remedy of its code. */
+    public static Problem of(ProblemCode code, String message) {
+        return new Problem(code, code.severity(), message, code.remedy(), Map.of());
+    }
+
+    /** Returns a copy with one more field. */
+    public Problem with(String field, Object value) {
+        Map<String, String> more = new TreeMap<>(fields);
+        more.put(field, value.toString());
+        return new Problem(code, severity, message, remedy, more);
+    }
+
+    /** Returns a copy with the fields {@code system} and {@code datum}. */
+    public Problem withDatum(DatumName name) {
+        return with("system", name.system()).with("datum", name.datum());
+    }
+
+    /** Returns a copy with a more exact remedy. */
+    public Problem withRemedy(String exact) {
+        return new Problem(code, severity, message, exact, fields);
+    }
+
+    /** Returns whether a cluster with this problem still counts as healthy. */
+    public boolean isWarning() {
+        return severity.compareTo(Severity.ERROR) > 0;
+    }
+
+    /** Message and remedy on one line, for the log. */
+    public String line() {
+        return message + ". " + remedy;
+    }
+}

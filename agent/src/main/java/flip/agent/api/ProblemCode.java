@@ -1,0 +1,163 @@
+package flip.agent.api;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Enums;
+import com.google.gson.TypeAdapter;
+import com.google.gson.annotations.JsonAdapter;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stable code of a {@link Problem}, with its severity and usual remedy. Each has an entry in
+ * docs/guides/runbook.md.
+ */
+@JsonAdapter(ProblemCode.Adapter.class)
+public enum ProblemCode {
+    // Cluster.
+    NO_QUORUM(
+            Severity.CRITICAL,
+            "Start the missing voters, or repair the network. If they are lost for good, see `flip recover --help`."),
+    NO_CLUSTER(
+            Severity.CRITICAL,
+            "Start the agent on every voter, with the same file. `flip doctor` checks the network and the key."),
+    NODE_STALLED(
+            Severity.CRITICAL,
+            "Check this host for overload or swapping, and ask another server. If it lasts, restart the agent."),
+    NOT_JOINED(Severity.ERROR, "Wait a few seconds. If it lasts, run `flip doctor`."),
+    OTHER_CLUSTER(
+            Severity.ERROR,
+            "Stop the agents of the wrong cluster, give them the right file, and empty their data_dir."),
+    PAUSED(Severity.ERROR, "Run `flip resume` when the work is done."),
+    ORDER_IN_FORCE(Severity.NOTICE, "End the order when it is no longer needed."),
+
+    // Servers.
+    SERVER_DOWN(Severity.ERROR, "Start its agent. If that runs already, run `flip doctor` there."),
+    SERVER_SUSPECTED(Severity.ERROR, "Check that server, and the network to it."),
+    SERVER_BEHIND(Severity.ERROR, "Look for a slow `down` or a full disk on that server."),
+    SERVER_LEAVING(Severity.ERROR, "Wait for its `down` scripts. Its log shows which still run."),
+    NO_LEASE(
+            Severity.ERROR,
+            "Check that the server reaches a quorum of voters: run `flip doctor` there."),
+    DISK_FAILED(Severity.ERROR, "Free space in data_dir, or repair its disk."),
+    DISK_SLOW(Severity.ERROR, "Put data_dir on a faster or less busy disk."),
+
+    // Data.
+    NO_ELIGIBLE_SERVER(
+            Severity.CRITICAL,
+            "Start or repair a server of the system. `flip explain` tells why each is ruled out."),
+    OUTAGE(
+            Severity.CRITICAL,
+            "Run `flip status` on the server that should hold it, and repair what that names."),
+    NOT_HELD(Severity.ERROR, "Wait for the move to end. If it lasts, read the log of that server."),
+    SCRIPT_FAILED(
+            Severity.ERROR,
+            "Repair the cause. The log has the output of the script. flip tries again by itself."),
+    EXCLUDED(
+            Severity.ERROR,
+            "Repair the cause, which is in the log of that server. Then run `flip failback`."),
+    OUTDATED_SETTINGS(
+            Severity.ERROR, "Correct the new settings, or try them again with `flip failback`."),
+    UNFIT(Severity.ERROR, "Repair what the check names. flip notices that by itself."),
+    FAILBACK_WAITING(Severity.NOTICE, "Run `flip failback` to end the wait."),
+    RELEASE_SLOW(Severity.WARNING, "Make `down` faster, or raise `guard`."),
+
+    // Addresses and network.
+    ADDRESS_CONFLICT(
+            Severity.ERROR,
+            "Find that machine with `ip neighbour` or in the switch, and take the address off it."),
+    ADDRESS_MISPLACED(
+            Severity.ERROR,
+            "Take the address out of this host's network configuration, and stop other programs that manage it."),
+    ADDRESS_REMOVED(
+            Severity.ERROR,
+            "Tell the network manager to leave the address alone. `flip doctor` names known causes."),
+    ADDRESS_UNROUTABLE(Severity.ERROR, "Give the interface an address of its own in that network."),
+    ADDRESS_IN_USE(
+            Severity.NOTICE,
+            "Start the other agents, and stop whatever has managed the address so far."),
+    LISTEN_ADDRESS_LOST(
+            Severity.ERROR, "Restore it, or correct `ip` in the file and restart the agent."),
+    NO_CARRIER(Severity.ERROR, "Check the cable and the switch port."),
+    LINK_SILENT(Severity.ERROR, "Check the switch ports, VLANs and firewalls of that network."),
+    PATH_LOST(Severity.ERROR, "Check the cables, the switch and the firewall of that path."),
+    DETOUR(
+            Severity.ERROR,
+            "Run `flip doctor` on that server to find the link. Check its routes and firewalls."),
+
+    // Programs.
+    DRIVER_NOT_READY(
+            Severity.ERROR,
+            "Repair the cause, which is in the log. flip starts the driver again by itself."),
+    KERNEL_LEASE_MISSING(Severity.ERROR, "Run `flip doctor`, which says what this host lacks."),
+    PROGRAM_MISSING(Severity.ERROR, "Install the program, or correct its permissions."),
+    PROGRAM_UNLISTED(
+            Severity.WARNING,
+            "Remove it from the cluster, wait until `down` has succeeded here, and then restart the agent."),
+    PLUGIN_FAILED(Severity.ERROR, "Repair or remove the plugin, and restart the agent."),
+    WATCH_FAILED(Severity.WARNING, "Repair the cause. flip starts the watch again by itself."),
+
+    // Configuration and keys.
+    CONFIG_DRIFT(
+            Severity.ERROR,
+            "On that server, run `flip config --save` to replace the file, or `flip apply FILE` to put it in force."),
+    CONFIG_REFUSED(
+            Severity.ERROR,
+            "Correct the file, check it with `flip validate`, and reload the agent."),
+    CONFIG_UNSAFE(Severity.ERROR, "Correct the setting, and restart the agent."),
+    CONFIG_WARNING(Severity.WARNING, "Correct the file. `flip validate` shows the line."),
+    RESTART_NEEDED(Severity.ERROR, "Restart this agent."),
+    KEY_MISSING(
+            Severity.ERROR,
+            "Compare the servers with `flip key list`, and check that data_dir can be written."),
+    KEY_WEAK(
+            Severity.ERROR,
+            "Change to a key from `flip keygen`, and remove this one with `flip key remove`."),
+    KEY_DRIFT(
+            Severity.WARNING,
+            "Write the cluster's key into the configuration file, or its key_file."),
+
+    // Monitoring.
+    HTTP_UNAVAILABLE(
+            Severity.ERROR, "Free the port, or correct `admin.http` and restart the agent."),
+    CERTIFICATE_EXPIRED(Severity.ERROR, "Renew the certificate of `admin.http.tls`."),
+    CERTIFICATE_EXPIRING(Severity.WARNING, "Renew the certificate of `admin.http.tls`."),
+    SYSLOG_UNREACHABLE(
+            Severity.ERROR, "Start the syslog server, or correct its address in the file.");
+
+    private final Severity severity;
+    private final String remedy;
+
+    ProblemCode(Severity severity, String remedy) {
+        this.severity = severity;
+        this.remedy = remedy;
+    }
+
+    public Severity severity() {
+        return severity;
+    }
+
+    /** The code as JSON, metrics and the runbook spell it. */
+    public String label() {
+        return Ascii.toLowerCase(name());
+    }
+
+    String remedy() {
+        return remedy;
+    }
+
+    /** Writes the label. Reads an unknown one as null, as Gson does for other enums. */
+    static final class Adapter extends TypeAdapter<ProblemCode> {
+        @Override
+        public void write(JsonWriter out, ProblemCode code) throws IOException {
+            out.value(code.label());
+        }
+
+        @Override
+        public @Nullable ProblemCode read(JsonReader in) throws IOException {
+            return Enums.getIfPresent(ProblemCode.class, Ascii.toUpperCase(in.nextString()))
+                    .orNull();
+        }
+    }
+}

@@ -1,0 +1,364 @@
+package flip.agent.control;
+
+import flip.agent.api.ConfigReport;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.Resource;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.control.StatusReportBuilder.AgentPart;
+import flip.agent.net.NetworkPaths;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServerId;
+import flip.systems.NodeStatus;
+import flip.systems.NodeStatus.DatumStatus;
+import flip.systems.NodeStatus.GroupStatus;
+import flip.systems.NodeStatus.HoldingState;
+import flip.systems.NodeStatus.Outage;
+import flip.systems.NodeStatus.ServerStatus;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DatumName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Finds the problems in the status of a node. */
+final class ProblemFinder {
+    /** Time that a server has to act on an agreement, before that is a problem. */
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Most data that are named for one code. Thousands may fail for one reason. */
+    static final int MAX_DATA_PER_CODE = 10;
+
+    private final NodeStatus status;
+    private final ServerId self;
+    private final AgentPart agent;
+    private final Map<String, Resource> resources;
+    private final List<Problem> problems = new ArrayList<>();
+    private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
+
+    private ProblemFinder(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
+        this.status = status;
+        this.self = status.self();
+        this.agent = agent;
+        this.resources = resources;
+    }
+
+    /** Returns all problems and warnings, with those of the agent. The worst come first. */
+    static List<Problem> find(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
+        return new ProblemFinder(status, agent, resources).find();
+    }
+
+    private List<Problem> find() {
+        agent.orders().forEach(this::addOrder);
+        addQuorum();
+        if (status.view().isFormed()) {
+            addServers();
+        }
+        status.systems()
+                .forEach(
+                        (name, system) ->
+                                system.groups().values().forEach(it -> addGroup(name, it)));
+        status.view().conditions().forEach(this::addConditions);
+        status.view().exclusions().forEach(this::addExclusion);
+        addHost();
+        agent.drivers().forEach(this::addDriver);
+        agent.layers().forEach(this::addKernelLease);
+        dataByCode.forEach(this::addOmitted);
+        problems.sort(Comparator.comparing(Problem::severity).thenComparing(Problem::code));
+        return problems;
+    }
+
+    private void addOrder(Constraint order) {
+        String sentence = ConfigReport.sentence(order);
+        switch (order.kind()) {
+            case PAUSE -> add(Problem.of(ProblemCode.PAUSED, "NOTHING FAILS OVER: " + sentence));
+            case DRAIN, BAN, MOVE ->
+                    add(
+                            Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
+                                    .with("server", order.server()));
+            case FAILBACK -> {} // It acts once, and does not last.
+        }
+    }
+
+    private boolean hasQuorum() {
+        return status.view().isFormed() && status.reachedVoters() >= status.quorum();
+    }
+
+    private void addQuorum() {
+        if (!status.view().isFormed()) {
+            add(
+                    Problem.of(
+                            ProblemCode.NO_CLUSTER,
+                            "waiting: "
+                                    + status.waitingFor().orElse("the cluster is not formed yet")));
+            return;
+        }
+        status.waitingFor()
+                .ifPresent(why -> addHere(Problem.of(ProblemCode.NOT_JOINED, "waiting: " + why)));
+        if (!hasQuorum()) {
+            add(
+                    Problem.of(
+                            ProblemCode.NO_QUORUM,
+                            "no quorum: %d of %d voters reached, %d needed"
+                                    .formatted(
+                                            status.reachedVoters(),
+                                            status.voters(),
+                                            status.quorum())));
+        } else if (!status.leased() && status.view().isUp(self)) {
+            add(ProblemCode.NO_LEASE, self, "has no lease");
+        }
+    }
+
+    private void addServers() {
+        if (status.servers().values().stream()
+                .filter(it -> !it.inOtherCluster())
+                .anyMatch(it -> it.reached() && it.settled() > status.view().epoch())) {
+            add(ProblemCode.SERVER_BEHIND, self, "has not heard of the last agreement");
+        }
+        List<ServerId> behind = status.behind(status.view().epoch());
+        status.servers().forEach((id, server) -> addServer(id, server, behind.contains(id)));
+    }
+
+    private void addServer(ServerId id, ServerStatus server, boolean isBehind) {
+        if (server.inOtherCluster()) {
+            add(
+                    ProblemCode.OTHER_CLUSTER,
+                    id,
+                    "runs in another cluster, so data may have two owners");
+        } else if (!server.state().equals("up")) {
+            add(ProblemCode.SERVER_DOWN, id, "is " + server.state());
+        } else if (server.suspected()) {
+            add(ProblemCode.SERVER_SUSPECTED, id, "does not answer " + self);
+        } else {
+            if (isBehind && hasHadTime(server, server.behind())) {
+                add(ProblemCode.SERVER_BEHIND, id, "has not carried out the last agreement");
+            }
+            if (!id.equals(self)
+                    && server.reached()
+                    && !server.leased()
+                    && hasHadTime(server, server.since())) {
+                add(ProblemCode.NO_LEASE, id, "has no lease");
+            }
+            server.problems().forEach(told -> addTold(id, told));
+        }
+    }
+
+    /** Only an answer from after the timeout tells that a server is late. */
+    private static boolean hasHadTime(ServerStatus server, Duration elapsed) {
+        return elapsed.minus(server.silent()).compareTo(SETTLE_TIMEOUT) > 0;
+    }
+
+    /**
+     * Adds a problem that a server tells all others. Of some of its own, this server knows more.
+     */
+    private void addTold(ServerId id, Header.Problem told) {
+        boolean own = id.equals(self);
+        switch (told) {
+            case DATA_MISSING -> {
+                if (!own) {
+                    add(ProblemCode.NOT_HELD, id, "does not have all of its data yet");
+                }
+            }
+            case DISK -> {
+                if (!own) {
+                    add(
+                            ProblemCode.DISK_FAILED,
+                            id,
+                            "cannot write to its disk: its vote is missing");
+                }
+            }
+            case OUTDATED_SETTINGS -> {
+                if (!own) {
+                    add(
+                            ProblemCode.OUTDATED_SETTINGS,
+                            id,
+                            "holds data with former settings: `flip status` there says why");
+                }
+            }
+            case OTHER_FILE ->
+                    add(
+                            ProblemCode.CONFIG_DRIFT,
+                            id,
+                            "has a configuration file that is not in force: `flip status` there says why");
+            case SLOW_DISK ->
+                    add(
+                            ProblemCode.DISK_SLOW,
+                            id,
+                            "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers");
+            case LEAVING ->
+                    add(ProblemCode.SERVER_LEAVING, id, "is leaving, and still releases data");
+            case DETOUR ->
+                    add(
+                            ProblemCode.DETOUR,
+                            id,
+                            "reaches another server only through a third: a link is cut");
+        }
+    }
+
+    private void addGroup(String system, GroupStatus group) {
+        group.data()
+                .forEach(
+                        (datum, here) -> {
+                            DatumName name = new DatumName(system, datum);
+                            addPlacement(name, group, here);
+                            addFailure(name, here);
+                        });
+    }
+
+    private void addPlacement(DatumName name, GroupStatus group, DatumStatus here) {
+        if (group.outage() != Outage.NONE && hasQuorum()) {
+            add(
+                    group.owners().isEmpty()
+                            ? Problem.of(
+                                            ProblemCode.NO_ELIGIBLE_SERVER,
+                                            "nobody can hold " + describe(name))
+                                    .withDatum(name)
+                            : problem(ProblemCode.OUTAGE, name, "is on no server"));
+        } else if (group.owners().contains(self)
+                && here.state() != HoldingState.ALIVE
+                && here.failures() == 0) {
+            addHere(problem(ProblemCode.NOT_HELD, name, "is not on " + self + " yet"));
+        }
+    }
+
+    private void addFailure(DatumName name, DatumStatus here) {
+        if (here.failures() > 0) {
+            String message =
+                    "the script of %s failed here %d %s%s"
+                            .formatted(
+                                    describe(name),
+                                    here.failures(),
+                                    here.failures() == 1 ? "time" : "times",
+                                    here.lastFailure().map(why -> ": " + why).orElse(""));
+            addHere(Problem.of(ProblemCode.SCRIPT_FAILED, message).withDatum(name));
+        } else if (here.outdated()) {
+            String why =
+                    here.lastFailure().map(it -> ", because the new ones failed: " + it).orElse("");
+            addHere(
+                    problem(
+                            ProblemCode.OUTDATED_SETTINGS,
+                            name,
+                            "is still held here with its former settings" + why));
+        }
+    }
+
+    private void addConditions(ServerId server, ServerConditions conditions) {
+        conditions.health().forEach((system, health) -> addHealth(server, system, health));
+        for (String system : conditions.failed()) {
+            String message =
+                    "%s is not given to %s, which cannot hold it now".formatted(system, server);
+            add(
+                    Problem.of(ProblemCode.EXCLUDED, message)
+                            .with("server", server)
+                            .with("system", system));
+        }
+    }
+
+    private void addHealth(ServerId server, String system, HealthCondition health) {
+        ProblemCode code =
+                health.fitness() == Fitness.WAITING
+                        ? ProblemCode.FAILBACK_WAITING
+                        : ProblemCode.UNFIT;
+        add(
+                Problem.of(code, health.sentence(server, system))
+                        .with("server", server)
+                        .with("system", system)
+                        .with("fitness", health.fitness().word()));
+    }
+
+    private void addExclusion(Exclusion exclusion) {
+        Set<String> data =
+                Optional.ofNullable(status.systems().get(exclusion.system()))
+                        .map(system -> system.groups().get(exclusion.group()))
+                        .<Set<String>>map(group -> group.data().keySet())
+                        .orElse(Set.of(exclusion.group()));
+        String predicate = "is not given to " + exclusion.server() + ", because it failed there";
+        for (String datum : data) {
+            add(
+                    problem(
+                                    ProblemCode.EXCLUDED,
+                                    new DatumName(exclusion.system(), datum),
+                                    predicate)
+                            .with("server", exclusion.server()));
+        }
+    }
+
+    private void addHost() {
+        status.rivals()
+                .forEach(
+                        (name, rival) ->
+                                addHere(
+                                        problem(
+                                                ProblemCode.ADDRESS_CONFLICT,
+                                                name,
+                                                "is also claimed by " + rival)));
+        for (NetworkPaths.LostPath path : agent.lostPaths()) {
+            add(Problem.of(ProblemCode.PATH_LOST, path.sentence()).with("server", path.server()));
+        }
+        agent.diskTrouble().ifPresent(why -> addHere(Problem.of(ProblemCode.DISK_FAILED, why)));
+        agent.problems().forEach(this::addHere);
+    }
+
+    private void addDriver(String name, DriverReport driver) {
+        boolean needed = agent.layers().values().stream().anyMatch(it -> it.driver().equals(name));
+        if (needed && !driver.state().equals(DriverReport.READY)) {
+            String why = driver.trouble().isEmpty() ? "" : ": " + driver.trouble();
+            addHere(
+                    Problem.of(
+                                    ProblemCode.DRIVER_NOT_READY,
+                                    "driver " + name + " is " + driver.state() + why)
+                            .with("driver", name));
+        }
+    }
+
+    private void addKernelLease(String system, LayersReport layers) {
+        if (layers.kernelLease().equals(LayersReport.NONE)) {
+            String message =
+                    "%s should have a kernel lease, but driver %s has none"
+                            .formatted(system, layers.driver());
+            addHere(Problem.of(ProblemCode.KERNEL_LEASE_MISSING, message).with("system", system));
+        }
+    }
+
+    private void addOmitted(ProblemCode code, int count) {
+        int omitted = count - MAX_DATA_PER_CODE;
+        if (omitted > 0) {
+            problems.add(
+                    Problem.of(code, "and " + omitted + " more of this kind")
+                            .with("omitted", omitted));
+        }
+    }
+
+    private String describe(DatumName name) {
+        return resources.getOrDefault(name.system(), Resource.DATUM).describe(name);
+    }
+
+    private Problem problem(ProblemCode code, DatumName name, String predicate) {
+        return Problem.of(code, describe(name) + " " + predicate).withDatum(name);
+    }
+
+    private void addHere(Problem problem) {
+        add(problem.with("server", self));
+    }
+
+    private void add(ProblemCode code, ServerId server, String predicate) {
+        add(Problem.of(code, server + " " + predicate).with("server", server));
+    }
+
+    private void add(Problem problem) {
+        if (!problem.fields().containsKey("datum")
+                || dataByCode.merge(problem.code(), 1, Integer::sum) <= MAX_DATA_PER_CODE) {
+            problems.add(problem);
+        }
+    }
+}
