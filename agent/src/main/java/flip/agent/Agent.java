@@ -4,6 +4,7 @@ import flip.agent.address.AddressWatch;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
+import flip.agent.api.Tokens;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.DefaultPaths;
 import flip.agent.config.Guarantees;
@@ -22,6 +23,7 @@ import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.http.AdminServer;
+import flip.agent.http.HttpListener;
 import flip.agent.os.FileAccess;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.ShellQuoting;
@@ -93,6 +95,7 @@ final class Agent {
     private final StepRecorder stepRecorder = new StepRecorder();
     private final FatalErrorHandler broken;
     private volatile Optional<AdminServer> admin = Optional.empty();
+    private volatile Optional<HttpListener> http = Optional.empty();
 
     Agent(Path config, Settings settings) {
         this.settings = settings;
@@ -127,7 +130,7 @@ final class Agent {
                         .toList();
         this.adminService =
                 new DefaultAdminService(
-                        link, commandExecutor, stepRecorder, warnings, configReloader::problems);
+                        link, commandExecutor, stepRecorder, warnings, this::localProblems);
         this.broken =
                 new FatalErrorHandler(
                         settings.dataDir(),
@@ -203,6 +206,7 @@ final class Agent {
             try {
                 return live(file, group, nodeServices);
             } finally {
+                http.ifPresent(HttpListener::close);
                 admin.ifPresent(AdminServer::close);
             }
         } catch (IOException e) {
@@ -271,7 +275,15 @@ final class Agent {
                 commandExecutor.configReconciler().nodeStarted();
                 agentShutdown.attach(running::submit);
                 if (admin.isEmpty()) {
-                    admin = Optional.of(AdminServer.bind(adminSockets(), adminService));
+                    admin =
+                            Optional.of(
+                                    AdminServer.bind(adminSockets(), adminService, this::tokens));
+                    http =
+                            settings.http()
+                                    .map(
+                                            it ->
+                                                    HttpListener.start(
+                                                            it, settings.dataDir(), adminService));
                     WarmUpCluster.begin();
                 }
                 log.info("ready; `flip status -s {}`", ShellQuoting.quoted(admin.get().socket()));
@@ -333,6 +345,17 @@ final class Agent {
     private List<Path> adminSockets() {
         return List.of(
                 settings.adminSocket(), settings.dataDir().resolve("flip.sock").toAbsolutePath());
+    }
+
+    private List<Problem> localProblems() {
+        return Stream.concat(
+                        configReloader.problems().stream(),
+                        http.stream().flatMap(it -> it.problems().stream()))
+                .toList();
+    }
+
+    private Tokens tokens() {
+        return http.map(HttpListener::tokens).orElse(Tokens.NONE);
     }
 
     private void dump(Path file, String cause) throws IOException {

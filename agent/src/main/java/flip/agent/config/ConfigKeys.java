@@ -110,8 +110,11 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
     static final ConfigKeys ADMIN =
             new ConfigKeys(
                     "admin",
-                    ImmutableSortedSet.of("socket"),
-                    ImmutableSortedSet.of("group", "http"));
+                    ImmutableSortedSet.of("socket", "http"),
+                    ImmutableSortedSet.of("group"));
+    static final ConfigKeys HTTP =
+            keys("admin.http", "ip", "port", "token_file", "read_token_file", "tls");
+    static final ConfigKeys TLS = keys("admin.http.tls", "cert_file", "key_file");
 
     /** Reports the keys of an object that this version does not know. */
     void check(Json.ObjectNode object, Problems problems) {

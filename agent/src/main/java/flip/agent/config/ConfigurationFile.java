@@ -256,6 +256,7 @@ public final class ConfigurationFile {
                 own.pluginsDir(),
                 own.bind().map(ImmutableList::of).orElse(here.hosts()),
                 socket,
+                own.http(),
                 DocumentDraft.first(clusterSpec),
                 safety.problems(clusterSpec.configuration().roster().servers(), own.bind()),
                 ImmutableList.copyOf(errors),

@@ -46,7 +46,8 @@ final class LocalSettingsReader {
             ScriptsDirs scriptsDirs,
             Path pluginsDir,
             Optional<String> bind,
-            Optional<Path> adminSocket) {}
+            Optional<Path> adminSocket,
+            Optional<HttpSettings> http) {}
 
     Own read() {
         Optional<Json> log = file.object().find("log");
@@ -57,6 +58,10 @@ final class LocalSettingsReader {
                     "Remove it, or write \"console\". A service manager keeps that output.");
         }
         ScriptsDirs dirs = scriptsDirs();
+        Optional<JsonFields> admin =
+                file.object()
+                        .find("admin")
+                        .flatMap(it -> JsonFields.of(it, ConfigKeys.ADMIN, file.problems()));
         return new Own(
                 new SecretsReader(file, path).read(),
                 file.choice("log_level", LEVELS).orElse(Level.INFO),
@@ -64,7 +69,8 @@ final class LocalSettingsReader {
                 new ScriptsDirs(dirs.folders(), dirs.owners(), programs()),
                 file.path("plugins_dir", folder).orElse(folder.resolve("plugins")),
                 bind(),
-                adminSocket());
+                admin.flatMap(this::adminSocket),
+                admin.flatMap(this::http));
     }
 
     private Optional<String> bind() {
@@ -126,12 +132,15 @@ final class LocalSettingsReader {
         return paths.build();
     }
 
-    private Optional<Path> adminSocket() {
-        Optional<Path> socket =
-                file.object()
-                        .find("admin")
-                        .flatMap(admin -> JsonFields.of(admin, ConfigKeys.ADMIN, file.problems()))
-                        .flatMap(fields -> fields.path("socket", folder));
+    private Optional<HttpSettings> http(JsonFields admin) {
+        return admin.object()
+                .find("http")
+                .flatMap(it -> JsonFields.of(it, ConfigKeys.HTTP, file.problems()))
+                .map(it -> HttpSettings.read(it, folder));
+    }
+
+    private Optional<Path> adminSocket(JsonFields admin) {
+        Optional<Path> socket = admin.path("socket", folder);
         if (socket.isPresent()
                 && socket.get().toString().getBytes(StandardCharsets.UTF_8).length
                         > Settings.MAX_SOCKET_BYTES) {

@@ -22,6 +22,7 @@ public final class RestartKeys {
         keys.put("programs", settings -> settings.scriptsDirs().programs());
         keys.put("plugins_dir", Settings::pluginsDir);
         keys.put("admin.socket", Settings::adminSocket);
+        keys.put("admin.http", Settings::http);
         boolean moved = !server(running).hosts().equals(server(read).hosts());
         // An agent opens further addresses while it runs.
         if (!moved || Collections.disjoint(running.bindHosts(), read.bindHosts())) {

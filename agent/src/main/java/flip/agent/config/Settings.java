@@ -22,6 +22,7 @@ import org.slf4j.event.Level;
  * @param pluginsDir folder of the plugins; it may be missing
  * @param bindHosts addresses on which to listen, or a name of this host
  * @param adminSocket path of the management socket
+ * @param http where to serve the API over TCP; empty for nowhere
  * @param clusterSpec the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
  * @param fileErrors why the file is refused. If there are any, {@code clusterSpec} is not from the
@@ -37,6 +38,7 @@ public record Settings(
         Path pluginsDir,
         ImmutableList<String> bindHosts,
         Path adminSocket,
+        Optional<HttpSettings> http,
         ClusterSpec clusterSpec,
         ImmutableList<Problem> warnings,
         ImmutableList<Problem> fileErrors,

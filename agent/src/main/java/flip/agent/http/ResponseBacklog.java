@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * Answers that clients have not read, of all connections. When they take too much memory, the
- * connection with the oldest one is closed. Only on the thread of the management socket.
+ * connection with the oldest one is closed. Only on the thread of their listener.
  */
 final class ResponseBacklog {
     /** Some dumps. One answer is always allowed, however long it is. */
@@ -27,7 +27,7 @@ final class ResponseBacklog {
         while (bytes > MAX_BYTES && unread.size() > 1) {
             ChannelFuture oldest = unread.keySet().iterator().next();
             remove(oldest);
-            oldest.channel().close();
+            Connections.abort(oldest.channel());
         }
     }
 

@@ -1,5 +1,6 @@
 /**
- * Serves the management API by HTTP, on a Unix socket.
+ * Serves the management API by HTTP, on a Unix socket and over TCP. {@code Routes} lists all
+ * operations.
  *
  * <p>May use the core, {@code os}, {@code api} and {@code config}.
  */

@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -310,7 +309,7 @@ class CommandsTest {
         String[] dump = {"debug", "dump", "-s", socket.toString(), "-o", file.toString()};
         Ended first;
         Ended second;
-        try (AdminServer server = AdminServer.bind(List.of(socket), source(Health.HEALTHY))) {
+        try (AdminServer server = AdminServer.bind(socket, source(Health.HEALTHY))) {
             assertThat(server.socket()).isEqualTo(socket);
             first = flip(dump);
             second = flip(dump);

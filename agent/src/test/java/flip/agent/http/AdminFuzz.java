@@ -6,6 +6,7 @@ import flip.agent.api.RecoveryReport;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.Health;
+import flip.agent.api.Tokens;
 import flip.agent.fuzz.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -93,13 +94,13 @@ public final class AdminFuzz {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
         Writes writes = new Writes();
-        channel.pipeline().addLast(writes, new AdminServer.Connections(new Source()));
+        channel.pipeline().addLast(writes, Connections.ofSocket(new Source(), () -> Tokens.NONE));
         try {
             int half = input.length / 2;
             came(channel, Unpooled.copiedBuffer(input, 0, half));
             came(channel, Unpooled.copiedBuffer(input, half, input.length - half));
             answered(channel);
-            channel.advanceTimeBy(AdminServer.IDLE_TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS);
+            channel.advanceTimeBy(Connections.IDLE_TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS);
             channel.runPendingTasks();
             channel.runScheduledPendingTasks();
             if (channel.isOpen()) {

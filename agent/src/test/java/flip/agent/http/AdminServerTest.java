@@ -12,6 +12,7 @@ import flip.agent.api.RecoveryReport;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.Health;
+import flip.agent.api.Tokens;
 import flip.agent.config.Settings;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -142,10 +143,10 @@ class AdminServerTest {
 
         assertThat(missing).startsWith("HTTP/1.1 404");
         assertThat(trouble(missing).get("code").getAsString()).isEqualTo("not_found");
-        assertThat(trouble(missing).get("path").getAsString()).isEqualTo("/v2/everything");
+        assertThat(trouble(missing).get("status").getAsInt()).isEqualTo(404);
         assertThat(posted).startsWith("HTTP/1.1 405");
         assertThat(wrong).startsWith("HTTP/1.1 400");
-        assertThat(trouble(wrong).get("message").getAsString())
+        assertThat(trouble(wrong).get("detail").getAsString())
                 .isEqualTo("there is no server nobody");
         assertThat(escape).startsWith("HTTP/1.1 400");
     }
@@ -162,11 +163,11 @@ class AdminServerTest {
 
         assertThat(taken).startsWith("HTTP/1.1 202").contains("asks [b, c]");
         assertThat(refused).startsWith("HTTP/1.1 409");
-        assertThat(trouble(refused).get("message").getAsString())
+        assertThat(trouble(refused).get("detail").getAsString())
                 .isEqualTo("here was heard 5 ms ago");
         for (String wrong : List.of(nobody, nothing, garbage)) {
             assertThat(wrong).startsWith("HTTP/1.1 400");
-            assertThat(trouble(wrong).get("message").getAsString())
+            assertThat(trouble(wrong).get("detail").getAsString())
                     .isEqualTo("the body must be {\"lost\": [\"ID\", ...]}");
         }
         assertThat(get(socket, "/v1/recover")).startsWith("HTTP/1.1 200").contains("none");
@@ -186,12 +187,12 @@ class AdminServerTest {
         Path socket = bind(folder.resolve("flip.sock"), Health.HEALTHY).socket();
 
         String garbage = send(socket, "\u0001\u0002\u0003 what is this\r\n\r\n");
-        String longLine = get(socket, "/" + "x".repeat(AdminServer.MAX_LINE_BYTES));
+        String longLine = get(socket, "/" + "x".repeat(Connections.MAX_LINE_BYTES));
         String longBody =
                 send(
                         socket,
                         "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: "
-                                + (AdminServer.MAX_LARGE_BODY_BYTES + 1)
+                                + (BodyAggregator.MAX_LARGE_BODY_BYTES + 1)
                                 + "\r\n\r\n");
 
         assertThat(garbage).startsWith("HTTP/1.1 400");
@@ -201,20 +202,21 @@ class AdminServerTest {
     }
 
     @Test
-    void connectionsOverTheLimitAreClosedAndTheFirstStay() throws Exception {
+    void aConnectionOverTheLimitDisplacesTheLongestIdle() throws Exception {
         Path socket = bind(folder.resolve("flip.sock"), Health.HEALTHY).socket();
         List<SocketChannel> open = new ArrayList<>();
         try {
-            for (int each = 0; each < AdminServer.MAX_CONNECTIONS; each++) {
+            for (int each = 0; each < Connections.MAX_ON_SOCKET; each++) {
                 open.add(connected(socket));
             }
             // Only when all are counted is the next one over the limit.
-            assertThat(exchange(open.get(AdminServer.MAX_CONNECTIONS - 1)))
+            assertThat(exchange(open.get(Connections.MAX_ON_SOCKET - 1)))
                     .startsWith("HTTP/1.1 200");
             try (SocketChannel oneMore = connected(socket)) {
-                assertThat(oneMore.read(ByteBuffer.allocate(1))).isEqualTo(-1);
+                assertThat(exchange(oneMore)).startsWith("HTTP/1.1 200");
+                assertThat(open.get(0).read(ByteBuffer.allocate(1))).isEqualTo(-1);
             }
-            assertThat(exchange(open.get(0))).startsWith("HTTP/1.1 200");
+            assertThat(exchange(open.get(1))).startsWith("HTTP/1.1 200");
         } finally {
             for (SocketChannel each : open) {
                 each.close();
@@ -275,7 +277,9 @@ class AdminServerTest {
         Path blocked = Files.writeString(folder.resolve("file"), "").resolve("flip.sock");
         Path second = folder.resolve("flip.sock");
 
-        AdminServer server = AdminServer.bind(List.of(blocked, second), new Fixed(Health.HEALTHY));
+        AdminServer server =
+                AdminServer.bind(
+                        List.of(blocked, second), new Fixed(Health.HEALTHY), () -> Tokens.NONE);
         servers.add(server);
 
         assertThat(server.socket()).isEqualTo(second);

@@ -161,7 +161,7 @@ public final class AdminClient {
         private String message() {
             String body = body();
             try {
-                JsonElement message = JsonParser.parseString(body).getAsJsonObject().get("message");
+                JsonElement message = JsonParser.parseString(body).getAsJsonObject().get("detail");
                 return message == null ? body.strip() : message.getAsString();
             } catch (JsonParseException | IllegalStateException e) {
                 return body.strip();

@@ -1,0 +1,9 @@
+package flip.agent.http;
+
+/**
+ * Sender of a request, as the agent knows it.
+ *
+ * @param name a user of this host, or a token and an address
+ * @param role {@code anonymous}, {@code reader} or {@code admin}
+ */
+record Client(String name, String role, Permission permission) {}
