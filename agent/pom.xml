@@ -52,6 +52,10 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.harrel</groupId>
       <artifactId>json-schema</artifactId>
       <scope>test</scope>
@@ -134,6 +138,13 @@
                     <!-- Each library's own copy is in META-INF/licenses. -->
                     <exclude>META-INF/NOTICE.txt</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <artifact>net.java.dev.jna:jna</artifact>
+                  <includes>
+                    <include>com/sun/jna/**/*.class</include>
+                    <include>com/sun/jna/linux-*/**</include>
+                  </includes>
                 </filter>
               </filters>
               <transformers>

@@ -131,6 +131,7 @@ final class Agent {
         this.adminService =
                 new DefaultAdminService(
                         link, commandExecutor, stepRecorder, warnings, this::localProblems);
+        adminService.addProblemSource(Logging::problems);
         this.broken =
                 new FatalErrorHandler(
                         settings.dataDir(),

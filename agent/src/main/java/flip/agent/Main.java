@@ -8,6 +8,7 @@ import flip.agent.config.Settings;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
+import flip.agent.os.FileAccess;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
@@ -45,7 +46,8 @@ public final class Main {
     private static int agent(Path config, Optional<String> id) {
         ReadResult readResult = readSettings(config, LocalIdSource.of(id));
         if (readResult instanceof ReadResult.Accepted accepted) {
-            Logging.startAsync(accepted.settings().logLevel());
+            Logging.startAsync(
+                    accepted.settings(), () -> unpackDirs(config, accepted.settings().dataDir()));
             try {
                 Agent agent = new Agent(config, accepted.settings());
                 Signals.on("TERM", agent::leave);
@@ -64,6 +66,14 @@ public final class Main {
         }
         System.err.println(TextSanitizer.printableJson(readResult.report()));
         return Agent.CANNOT_START;
+    }
+
+    /** Folders for a native library. Hardened hosts mount /tmp with noexec. */
+    private static List<Path> unpackDirs(Path config, Path dataDir) {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        return FileAccess.openPart(dataDir, config).isEmpty()
+                ? List.of(temporary, dataDir)
+                : List.of(temporary);
     }
 
     /** Reads the settings with which an agent starts. */

@@ -36,7 +36,7 @@ class PackageDependenciesTest {
             """
             os          ->
             api         ->
-            config      -> config.json
+            config      -> api config.json
             config.json ->
             net         ->
             disk        ->
@@ -47,7 +47,7 @@ class PackageDependenciesTest {
             address     -> api driver script config
             hooks       -> script plugins config
             health      -> hooks
-            telemetry   -> api
+            telemetry   -> api config
             runtime     -> address api config disk driver dump health hooks net plugins script
             control     -> runtime api config config.json disk driver dump net script telemetry
             http        -> api config

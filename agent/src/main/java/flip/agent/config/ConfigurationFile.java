@@ -251,6 +251,7 @@ public final class ConfigurationFile {
                 self,
                 own.keys().orElseThrow(),
                 own.logLevel(),
+                own.log(),
                 dataDir,
                 own.scriptsDirs(),
                 own.pluginsDir(),

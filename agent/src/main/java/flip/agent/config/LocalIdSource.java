@@ -22,7 +22,7 @@ public sealed interface LocalIdSource {
      * Name of this host, without a name server, which may hang. Empty when the host does not tell
      * it: then it matches no server, which the caller reports.
      */
-    private static String hostName() {
+    static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException e) {

@@ -42,6 +42,7 @@ final class LocalSettingsReader {
     record Own(
             Optional<SharedSecrets> keys,
             Level logLevel,
+            LogSettings log,
             Optional<Path> dataDir,
             ScriptsDirs scriptsDirs,
             Path pluginsDir,
@@ -50,13 +51,6 @@ final class LocalSettingsReader {
             Optional<HttpSettings> http) {}
 
     Own read() {
-        Optional<Json> log = file.object().find("log");
-        if (log.isPresent() && !log.get().scalar().equals(Optional.of("console"))) {
-            file.refuse(
-                    "log",
-                    "this version supports no \"log\" other than \"console\"",
-                    "Remove it, or write \"console\". A service manager keeps that output.");
-        }
         ScriptsDirs dirs = scriptsDirs();
         Optional<JsonFields> admin =
                 file.object()
@@ -65,6 +59,7 @@ final class LocalSettingsReader {
         return new Own(
                 new SecretsReader(file, path).read(),
                 file.choice("log_level", LEVELS).orElse(Level.INFO),
+                LogSettingsReader.read(file, folder),
                 file.path("data_dir", folder),
                 new ScriptsDirs(dirs.folders(), dirs.owners(), programs()),
                 file.path("plugins_dir", folder).orElse(folder.resolve("plugins")),

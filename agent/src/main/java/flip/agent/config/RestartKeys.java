@@ -17,6 +17,7 @@ public final class RestartKeys {
         Map<String, Function<Settings, Object>> keys = new LinkedHashMap<>();
         keys.put("key", Settings::keys);
         keys.put("log_level", Settings::logLevel);
+        keys.put("log", Settings::log);
         keys.put("data_dir", Settings::dataDir);
         keys.put("scripts_dir", settings -> settings.scriptsDirs().folders());
         keys.put("programs", settings -> settings.scriptsDirs().programs());

@@ -17,6 +17,7 @@ import org.slf4j.event.Level;
  * @param self id of this server
  * @param keys that seal the packets
  * @param logLevel of the log
+ * @param log destination and format of the log
  * @param dataDir folder of the persistent state
  * @param scriptsDirs folders of the scripts
  * @param pluginsDir folder of the plugins; it may be missing
@@ -33,6 +34,7 @@ public record Settings(
         ServerId self,
         SharedSecrets keys,
         Level logLevel,
+        LogSettings log,
         Path dataDir,
         ScriptsDirs scriptsDirs,
         Path pluginsDir,

@@ -5,18 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
+import flip.agent.config.LogSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.KeyValuePair;
 
 class LogLayoutTest {
-    private static final LogLayout JOURNAL = new LogLayout(true);
+    private static final LogLayout JOURNAL = new LogLayout(LogSettings.Format.TEXT, true);
 
     private final StringBuilder log = new StringBuilder();
 
     @Test
     void aPersonReadsTimeAndSeverity() {
-        log.append(new LogLayout(false).doLayout(event(Level.WARN, "the disk is full")));
+        log.append(
+                new LogLayout(LogSettings.Format.TEXT, false)
+                        .doLayout(event(Level.WARN, "the disk is full")));
 
         assertThat(log.toString())
                 .matches(
@@ -77,6 +82,48 @@ class LogLayoutTest {
         log.append(JOURNAL.doLayout(event(Level.INFO, "a\n<3>b\033")));
 
         assertThat(log.toString()).hasLineCount(1).doesNotContain("\033");
+    }
+
+    @Test
+    void theJournalGetsTheSeverityOfAnEvent() {
+        assertThat(JOURNAL.doLayout(serverUp("up"))).isEqualTo("<5>up\n");
+    }
+
+    @Test
+    void jsonHasCodeAndFieldsOnOneLine() {
+        assertThat(new LogLayout(LogSettings.Format.JSON, false).doLayout(serverUp("a\n<0>b")))
+                .isEqualTo(
+                        """
+                        {"time":"2026-01-01T00:00:00.000Z","severity":"notice","message":"a\\n\\u003c0>b",\
+                        "code":"server_up","fields":{"server":"web1"}}
+                        """);
+    }
+
+    @Test
+    void aSyslogHostGetsOneLineOfRfc5424() {
+        assertThat(syslog(LogSettings.Format.TEXT).doLayout(serverUp("a\nb")))
+                .isEqualTo("<29>1 2026-01-01T00:00:00.000Z web2 flip 7 server_up - a\uFFFDb");
+    }
+
+    @Test
+    void longJsonForSyslogIsCutAndStaysValid() {
+        String line = syslog(LogSettings.Format.JSON).doLayout(serverUp("x".repeat(20_000)));
+
+        assertThat(line).hasSizeLessThan(3000).contains("x...\",").endsWith("\"web1\"}}");
+    }
+
+    private static SyslogLayout syslog(LogSettings.Format format) {
+        LogSettings.Target host = new LogSettings.RemoteHost("logs", 514, LogSettings.Protocol.UDP);
+        return new SyslogLayout(
+                new LogSettings(format, Optional.empty(), 3, Optional.of(host)), "web2", 7);
+    }
+
+    private static LoggingEvent serverUp(String message) {
+        LoggingEvent event = event(Level.INFO, message);
+        event.addKeyValuePair(new KeyValuePair("code", "server_up"));
+        event.addKeyValuePair(new KeyValuePair("severity", "notice"));
+        event.addKeyValuePair(new KeyValuePair("server", "web1"));
+        return event;
     }
 
     private static LoggingEvent event(Level level, String message) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.Map;
  * too.
  */
 final class VippyFile {
+    private static final String UNDOCUMENTED = "vippy does not document this key; it is left out";
+
     private static final ImmutableMap<String, String> ALTERNATIVES =
             ImmutableMap.of(
                     "chat",
@@ -24,8 +27,6 @@ final class VippyFile {
                     "arp-cache", "nothing to set; flip shares new neighbours every second",
                     "management",
                             "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}",
-                    "logging",
-                            "flip logs to standard output, which systemd keeps; set \"log_level\"",
                     "plugins", "write \"health\" checks, a \"change\" script, or a plugin in Java");
 
     private VippyFile() {}
@@ -78,13 +79,27 @@ final class VippyFile {
             case "vips" ->
                     to.system("ip")
                             .put("data", items(value).stream().map(it -> group(it, file)).toList());
+            case "logging" -> to.put("log", log(value.getAsJsonObject(), to));
             case "notify" -> {} // Each address has its part of it.
-            default ->
-                    to.note(
-                            key,
-                            ALTERNATIVES.getOrDefault(
-                                    key, "vippy does not document this key; it is left out"));
+            default -> to.note(key, ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
         }
+    }
+
+    private static JsonObject log(JsonObject logging, Translation to) {
+        JsonObject log = new JsonObject();
+        for (String key : logging.keySet()) {
+            switch (key) {
+                case "driver", "facility", "mask" -> log.add(key, logging.get(key));
+                default -> to.note("logging." + key, UNDOCUMENTED);
+            }
+        }
+        if (log.get("mask") instanceof JsonObject mask
+                && !new JsonPrimitive(true).equals(mask.get("warning"))) {
+            to.note(
+                    "logging.mask",
+                    "it hides warnings, such as a server that is down; consider \"warning\": true");
+        }
+        return log;
     }
 
     /** A comma after the last item reads as null. */

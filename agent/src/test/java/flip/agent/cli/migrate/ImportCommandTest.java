@@ -3,6 +3,7 @@ package flip.agent.cli.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
+import com.google.gson.JsonParser;
 import flip.agent.cli.Commands;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -111,7 +112,9 @@ class ImportCommandTest {
                         "chat_interface: the servers talk",
                         "arp-cache: nothing to set",
                         "management: run `flip status`",
-                        "logging: flip logs");
+                        "logging.mask: it hides warnings");
+        assertThat(JsonParser.parseString(Files.readString(result())).getAsJsonObject().get("log"))
+                .isEqualTo(JsonParser.parseString(documented).getAsJsonObject().get("logging"));
         assertThat(Files.readString(result()).replace("\"", ""))
                 .contains(
                         "version: 5",
