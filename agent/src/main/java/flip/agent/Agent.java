@@ -141,10 +141,11 @@ final class Agent {
         agentShutdown.orElse(
                 EXIT_TIMEOUT,
                 () -> {
-                    log.error(
-                            "the agent did not end within {} s, perhaps because a disk hangs: {}",
-                            EXIT_TIMEOUT.toSeconds(),
-                            AgentShutdown.HELD);
+                    Events.of(EventCode.AGENT_FAILED)
+                            .publish(
+                                    "the agent did not end within {} s, perhaps because a disk hangs: {}",
+                                    EXIT_TIMEOUT.toSeconds(),
+                                    AgentShutdown.HELD);
                     halt(LEFT_AT_ONCE);
                 });
         log.info(
@@ -198,6 +199,7 @@ final class Agent {
                             keys,
                             commandExecutor.validator()::received,
                             stepRecorder,
+                            events,
                             broken,
                             clusterSpec -> {
                                 agentShutdown.uses(clusterSpec);
@@ -211,7 +213,7 @@ final class Agent {
                 admin.ifPresent(AdminServer::close);
             }
         } catch (IOException e) {
-            log.error("{}", e.getMessage());
+            Events.of(EventCode.AGENT_FAILED).publish("{}", e.getMessage());
             return CANNOT_START;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -231,10 +233,11 @@ final class Agent {
                             settings.pluginsDir())
                     .store(folder);
         } catch (IOException e) {
-            log.warn(
-                    "`flip release` may need a valid file, because data_dir cannot be noted in {}: {}",
-                    folder,
-                    e.toString());
+            Events.of(EventCode.FILE_FAILED)
+                    .publish(
+                            "`flip release` may need a valid file, because data_dir cannot be noted in {}: {}",
+                            folder,
+                            e.toString());
         }
     }
 
@@ -293,11 +296,12 @@ final class Agent {
                     return LEFT_AT_ONCE;
                 }
                 if (nodeExit.get() instanceof NodeExit.Left) {
-                    log.info("left: flip holds nothing here any more");
+                    Events.of(EventCode.AGENT_STOPPED)
+                            .publish("left: flip holds nothing here any more");
                     return LEFT;
                 }
                 if (nodeExit.get() instanceof NodeExit.Halted halted) {
-                    log.error("halted: {}", halted.reason());
+                    Events.of(EventCode.AGENT_FAILED).publish("halted: {}", halted.reason());
                     return HALTED;
                 }
                 if (nodeExit.get() instanceof NodeExit.StartAnew anew) {
@@ -305,9 +309,10 @@ final class Agent {
                 }
                 if (!running.stopAndFinishDisk()) {
                     // A write that ends late would overwrite the state of the next node.
-                    log.error(
-                            "the disk does not answer: this agent ends, and has to be started"
-                                    + " again");
+                    Events.of(EventCode.AGENT_FAILED)
+                            .publish(
+                                    "the disk does not answer: this agent ends, and has to be started"
+                                            + " again");
                     return CANNOT_START;
                 }
             }

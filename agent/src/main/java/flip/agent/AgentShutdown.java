@@ -1,6 +1,8 @@
 package flip.agent;
 
+import flip.agent.api.EventCode;
 import flip.agent.os.Threads;
+import flip.agent.telemetry.Events;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
@@ -12,8 +14,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Graceful stop of the agent, and its forced end when the time is up. */
 final class AgentShutdown {
@@ -28,8 +28,6 @@ final class AgentShutdown {
      * one.
      */
     private static final Duration SIGNAL_DEBOUNCE = Duration.ofSeconds(1);
-
-    private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
     static final String HELD = "data may still be held here; run `flip release`";
 
@@ -123,24 +121,30 @@ final class AgentShutdown {
 
     private void askedAgain() {
         if (nanoTime.getAsLong() - askedAt >= SIGNAL_DEBOUNCE.toNanos()) {
-            log.warn("asked again to leave: the agent ends at once, and {}", HELD);
+            Events.of(EventCode.AGENT_ABORTED)
+                    .publish("asked again to leave: the agent ends at once, and {}", HELD);
             atOnce.complete(true);
         }
     }
 
     private void notifyNode() {
         try {
-            log.info("asked to leave: everything is handed over, within {} s", limit.toSeconds());
+            Events.of(EventCode.AGENT_STOPPING)
+                    .publish(
+                            "asked to leave: everything is handed over, within {} s",
+                            limit.toSeconds());
             node.accept(leave);
         } catch (RuntimeException | Error e) {
             atOnce.complete(true);
-            log.error("cannot hand anything over: {}; run `flip release`", e.toString(), e);
+            Events.of(EventCode.AGENT_FAILED)
+                    .publish("cannot hand anything over: {}; run `flip release`", e.toString(), e);
         }
     }
 
     private void tooLate() {
         try {
-            log.error("not left within {} s: {}", limit().toSeconds(), HELD);
+            Events.of(EventCode.AGENT_FAILED)
+                    .publish("not left within {} s: {}", limit().toSeconds(), HELD);
         } finally {
             atOnce.complete(true); // Last, because the log ends with the process.
         }

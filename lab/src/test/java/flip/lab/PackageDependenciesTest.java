@@ -42,13 +42,13 @@ class PackageDependenciesTest {
             disk        ->
             script      -> config disk
             dump        ->
-            driver      -> script disk
-            plugins     -> script
-            address     -> api driver script config
-            hooks       -> script plugins config
+            driver      -> script disk api telemetry
+            plugins     -> script api telemetry
+            address     -> api driver script config telemetry
+            hooks       -> script plugins config api telemetry
             health      -> hooks
             telemetry   -> api config
-            runtime     -> address api config disk driver dump health hooks net plugins script
+            runtime     -> address api config disk driver dump health hooks net plugins script telemetry
             control     -> runtime api config config.json disk driver dump net script telemetry
             http        -> api config
             cli.common  -> api config

@@ -85,13 +85,16 @@ final class Acceptor {
         self.proposedDowns().asked(view, before.knownView());
         Optional<String> objection = votePolicy.objection(now, view);
         if (objection.isPresent()) {
-            effects.info(
-                    "objected to view "
-                            + view.epoch()
-                            + " in round "
-                            + round.ballot()
-                            + ": "
-                            + objection.get());
+            effects.note(
+                    new Notice.Told(
+                                    Notice.Code.VIEW_REFUSED,
+                                    "objected to view "
+                                            + view.epoch()
+                                            + " in round "
+                                            + round.ballot()
+                                            + ": "
+                                            + objection.get())
+                            .with("epoch", view.epoch()));
             return;
         }
         boolean news = !round.ballot().equals(before.acceptedBallot());

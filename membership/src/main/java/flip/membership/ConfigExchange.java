@@ -216,13 +216,15 @@ final class ConfigExchange {
         }
         if (!self.knownConfigs().isRefused(offer.configVersion())) {
             self.knownConfigs().refused(offer.configVersion());
-            effects.warn(
-                    "version "
-                            + offer.configVersion().version()
-                            + " of the configuration, which "
-                            + from
-                            + " offers, is refused and not asked for again: "
-                            + fault);
+            effects.note(
+                    new Notice.Told(
+                            Notice.Code.CONFIG_REFUSED,
+                            "version "
+                                    + offer.configVersion().version()
+                                    + " of the configuration, which "
+                                    + from
+                                    + " offers, is refused and not asked for again: "
+                                    + fault));
         }
         return Optional.empty();
     }

@@ -39,18 +39,10 @@ final class Effects {
         effects.add(new Effect.Note(notice));
     }
 
-    void info(String sentence) {
-        note(new Notice.Told(sentence));
-    }
-
-    void warn(String sentence) {
-        note(new Notice.Warned(sentence));
-    }
-
-    /** Warns at most once in a minute. */
-    void warn(Moment now, Throttle throttle, String sentence) {
+    /** Notes at most once in a minute. */
+    void note(Moment now, Throttle throttle, Notice notice) {
         if (throttle.tryPass(now, Duration.ofMinutes(1))) {
-            warn(sentence);
+            note(notice);
         }
     }
 

@@ -38,7 +38,7 @@ final class JoinStatus {
                         : untilFormed(now);
         boolean countsDown = next.endsWith(" ms") && reason.endsWith(" ms");
         if (!next.equals(reason) && !next.isEmpty() && !countsDown) {
-            effects.info("waiting: " + next);
+            effects.note(new Notice.Told(Notice.Code.JOIN_WAITING, "waiting: " + next));
         }
         reason = next;
     }

@@ -66,13 +66,16 @@ final class Learner {
         }
         if (contradictsKnown(view, known)) {
             // Another server is mistaken, or this one was told wrong before. It keeps its view.
-            effects.warn(
+            effects.note(
                     now,
                     contradictions,
-                    "a server says that another view "
-                            + known.epoch()
-                            + " was agreed to than the one that is known here; its view is not taken:"
-                            + " look for a server that runs another version of flip");
+                    new Notice.Told(
+                                    Notice.Code.VIEW_CONFLICT,
+                                    "a server says that another view "
+                                            + known.epoch()
+                                            + " was agreed to than the one that is known here; its view is not taken:"
+                                            + " look for a server that runs another version of flip")
+                            .with("epoch", known.epoch()));
             return false;
         }
         if (view.epoch() <= known.epoch()) {
@@ -143,10 +146,13 @@ final class Learner {
         proposer.generationEntered();
         viewLearned(view);
         if (serverState == null) {
-            effects.warn(
-                    "the cluster does not know "
-                            + self.id()
-                            + ": its configuration has to name this server");
+            effects.note(
+                    new Notice.Told(
+                                    Notice.Code.SERVER_REFUSED,
+                                    "the cluster does not know "
+                                            + self.id()
+                                            + ": its configuration has to name this server")
+                            .with("server", self.id()));
         }
         return true;
     }

@@ -59,11 +59,19 @@ final class LeaseHolder {
         boolean holds = now.isBefore(until(incarnation));
         if (holds != leased) {
             if (holds) {
-                effects.info("lease held: enough voters reach this server");
+                effects.note(
+                        new Notice.Told(
+                                Notice.Code.LEASE_HELD,
+                                "lease held: enough voters reach this server"));
             } else if (isUp(incarnation)) {
-                effects.warn("no lease: too few voters reached");
+                effects.note(
+                        new Notice.Told(
+                                Notice.Code.LEASE_LOST, "no lease: too few voters reached"));
             } else {
-                effects.info("no lease: this server is not up in the cluster");
+                effects.note(
+                        new Notice.Told(
+                                Notice.Code.LEASE_ENDED,
+                                "no lease: this server is not up in the cluster"));
             }
         }
         leased = holds;

@@ -218,7 +218,7 @@ final class LocalIncarnation {
     private void end(String why, Effects effects) {
         beginRelease();
         leaseHolder.lapse();
-        effects.warn("everything is released: " + why);
+        effects.note(new Notice.Told(Notice.Code.ALL_RELEASED, "everything is released: " + why));
         effects.add(new Effect.ReleaseAll());
     }
 

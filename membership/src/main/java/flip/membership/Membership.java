@@ -286,7 +286,10 @@ public final class Membership {
         self.sequenceNumbers().clockJumped(now, self.stateTracker().durable().sequenceLimit());
         // The machine may have been suspended. The monotonic clock does not show for how long.
         self.members().restartSilence(now);
-        effects.warn("the clock jumped ahead: every lease has to be granted again");
+        effects.note(
+                new Notice.Told(
+                        Notice.Code.CLOCK_JUMPED,
+                        "the clock jumped ahead: every lease has to be granted again"));
         dispatcher.grantSelf(now);
         prober.announce(now, effects);
         return finish(now, effects);

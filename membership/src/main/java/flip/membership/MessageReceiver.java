@@ -107,12 +107,15 @@ final class MessageReceiver {
     private Freshness check(Moment now, Message message, boolean direct, Effects effects) {
         Header header = message.header();
         if (header.sender().equals(self.id())) {
-            effects.warn(
+            effects.note(
                     now,
                     namesakeWarnings,
-                    "another agent speaks as "
-                            + self.id()
-                            + ": two machines have one id; give each its own (-n, or \"id\")");
+                    new Notice.Told(
+                                    Notice.Code.SERVER_REFUSED,
+                                    "another agent speaks as "
+                                            + self.id()
+                                            + ": two machines have one id; give each its own (-n, or \"id\")")
+                            .with("server", self.id()));
             return Freshness.REFUSED;
         }
         if (self.knownView().replaces(header.clusterId())) {
@@ -126,12 +129,15 @@ final class MessageReceiver {
         }
         Optional<Member> known = self.members().find(header.sender());
         if (known.isEmpty()) {
-            effects.warn(
+            effects.note(
                     now,
                     strangerWarnings,
-                    header.sender()
-                            + " has a key of this cluster, but is not in the configuration here; its"
-                            + " messages are dropped");
+                    new Notice.Told(
+                                    Notice.Code.SERVER_REFUSED,
+                                    header.sender()
+                                            + " has a key of this cluster, but is not in the configuration here; its"
+                                            + " messages are dropped")
+                            .with("server", header.sender()));
             return Freshness.REFUSED;
         }
         Member member = known.get();
@@ -153,12 +159,15 @@ final class MessageReceiver {
             // While the member answers, this is only a recorded message.
             if (memberIdentity.window().isFarBehind(header.sequenceNumber())
                     && !self.isReached(now, member.id())) {
-                effects.warn(
+                effects.note(
                         now,
                         copyWarnings,
-                        member.id()
-                                + " is refused, because it lacks what it did before: another"
-                                + " machine ran with a copy of its data_dir");
+                        new Notice.Told(
+                                        Notice.Code.SERVER_REFUSED,
+                                        member.id()
+                                                + " is refused, because it lacks what it did before: another"
+                                                + " machine ran with a copy of its data_dir")
+                                .with("server", member.id()));
             }
             return Freshness.REFUSED;
         }
@@ -181,7 +190,13 @@ final class MessageReceiver {
         member.answered(now, direct);
         requestNews(now, member, header, effects);
         if (isInOtherCluster(now, member) && self.reachesQuorum(now)) {
-            effects.warn(now, clusterWarnings, member.id() + " " + MemberStatus.IN_OTHER_CLUSTER);
+            effects.note(
+                    now,
+                    clusterWarnings,
+                    new Notice.Told(
+                                    Notice.Code.SERVER_REFUSED,
+                                    member.id() + " " + MemberStatus.IN_OTHER_CLUSTER)
+                            .with("server", member.id()));
         }
         return Freshness.FRESH;
     }

@@ -1,6 +1,8 @@
 package flip.membership;
 
+import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
@@ -92,35 +94,40 @@ public sealed interface Notice {
     }
 
     /**
-     * A plan gives a group to other servers than the plan before.
+     * A plan gives groups to other servers than the plan before.
      *
-     * @param owners names with blanks between them; empty when no server is eligible, or the group
-     *     is gone
+     * @param groups at least one
+     * @param to empty when no server is eligible
+     * @param reason words that follow "because"; empty for the first plan
      */
     record Assigned(
-            long epoch,
             String system,
-            String group,
-            String owners,
-            String previousOwners,
-            String cause)
+            ImmutableList<String> groups,
+            ImmutableList<ServerId> from,
+            ImmutableList<ServerId> to,
+            String reason)
             implements Notice {
+        private static final int MAX_NAMED = 10;
+
         @Override
         public String sentence() {
+            String names =
+                    groups.size() > MAX_NAMED
+                            ? groups.get(0) + " and " + (groups.size() - 1) + " more"
+                            : String.join(", ", groups);
             return system
                     + "/"
-                    + group
-                    + " belongs to "
-                    + (owners.isEmpty() ? "nobody" : owners)
-                    + " by view "
-                    + epoch
-                    + (previousOwners.isEmpty() ? "" : ", before to " + previousOwners)
-                    + (cause.isEmpty() ? "" : ", because " + cause);
+                    + names
+                    + (groups.size() == 1 ? " goes" : " go")
+                    + (from.isEmpty() ? "" : " from " + Joiner.on(' ').join(from))
+                    + " to "
+                    + (to.isEmpty() ? "nobody" : Joiner.on(' ').join(to))
+                    + (reason.isEmpty() ? "" : ", because " + reason);
         }
 
         @Override
         public boolean isWarning() {
-            return owners.isEmpty();
+            return to.isEmpty();
         }
     }
 
@@ -231,11 +238,7 @@ public sealed interface Notice {
     record Revised(long revision, String change, boolean isPaused) implements Notice {
         @Override
         public String sentence() {
-            return "revision "
-                    + revision
-                    + ": "
-                    + change
-                    + (isPaused ? "; nothing fails over until `flip resume`" : "");
+            return change + (isPaused ? "; nothing fails over until `flip resume`" : "");
         }
 
         @Override
@@ -244,20 +247,79 @@ public sealed interface Notice {
         }
     }
 
-    /** A quorum agreed to another fitness of a server. */
-    record FitnessAgreed(String sentence, boolean isWarning) implements Notice {}
+    /**
+     * Another server told of its neighbours and clients.
+     *
+     * @param contacts in the format of the address watch
+     */
+    record ContactsHeard(String contacts) implements Notice {
+        @Override
+        public String sentence() {
+            return "another server has told of its neighbours and clients";
+        }
+    }
 
-    /** Another server told of its neighbours and clients. */
-    record ContactsHeard(String sentence) implements Notice {}
+    /** Notice for the operator, on which no code decides. */
+    record Told(Code code, String sentence, ImmutableMap<String, String> fields) implements Notice {
+        public Told(Code code, String sentence) {
+            this(code, sentence, ImmutableMap.of());
+        }
 
-    /** Sentence for people only. */
-    record Told(String sentence) implements Notice {}
+        /** The same notice with one more field. */
+        public Told with(String name, Object value) {
+            return new Told(
+                    code,
+                    sentence,
+                    ImmutableMap.<String, String>builder()
+                            .putAll(fields)
+                            .put(name, value.toString())
+                            .buildOrThrow());
+        }
 
-    /** Warning for people only. */
-    record Warned(String sentence) implements Notice {
         @Override
         public boolean isWarning() {
-            return true;
+            return switch (code) {
+                case FENCE_ENDED,
+                        JOIN_WAITING,
+                        LEASE_ENDED,
+                        LEASE_HELD,
+                        SERVER_ANSWERS,
+                        SERVER_FIT,
+                        VIEW_REFUSED ->
+                        false;
+                default -> true;
+            };
         }
+    }
+
+    /** Kind of a {@link Told}. Each is the code of an event (docs/reference/events.md). */
+    enum Code {
+        ALL_RELEASED,
+        CLOCK_JUMPED,
+        CLUSTER_LEFT,
+        CONFIG_REFUSED,
+        DATUM_CONTESTED,
+        DATUM_FAILED,
+        DATUM_LOST,
+        DATUM_MISPLACED,
+        DISK_SLOW,
+        FENCE_ENDED,
+        FENCE_TIMED_OUT,
+        HANDOVER_TIMED_OUT,
+        JOIN_WAITING,
+        LEASE_ENDED,
+        LEASE_HELD,
+        LEASE_LOST,
+        PROCESS_PAUSED,
+        RECOVERY_ORDERED,
+        RECOVERY_REFUSED,
+        SERVER_ANSWERS,
+        SERVER_FIT,
+        SERVER_REFUSED,
+        SERVER_UNFIT,
+        SETTINGS_ROLLED_BACK,
+        VIEW_CONFLICT,
+        VIEW_LAGGING,
+        VIEW_REFUSED
     }
 }

@@ -29,10 +29,13 @@ final class PauseDetector {
         Duration late = now.since(due);
         if (late.compareTo(self.timing().gossipInterval()) > 0) {
             self.members().paused(late);
-            effects.warn(
-                    "this process paused for "
-                            + late.toMillis()
-                            + " ms; no server is suspected for that");
+            effects.note(
+                    new Notice.Told(
+                                    Notice.Code.PROCESS_PAUSED,
+                                    "this process paused for "
+                                            + late.toMillis()
+                                            + " ms; no server is suspected for that")
+                            .with("paused_ms", late.toMillis()));
         }
     }
 

@@ -252,7 +252,11 @@ final class Prober {
             if (silent && !member.isSuspected()) {
                 effects.note(new Notice.Suspected(member.id(), silence));
             } else if (!silent && member.isSuspected()) {
-                effects.info(member.id() + " answers again: no longer suspected");
+                effects.note(
+                        new Notice.Told(
+                                        Notice.Code.SERVER_ANSWERS,
+                                        member.id() + " answers again: no longer suspected")
+                                .with("server", member.id()));
             }
             member.setSuspected(silent);
         }

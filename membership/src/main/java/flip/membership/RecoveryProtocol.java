@@ -218,7 +218,10 @@ final class RecoveryProtocol {
                 (ordered ? "the other voters are told" : "the other voters are asked")
                         + " to go on without "
                         + names(order.lost());
-        effects.warn("an operator says that voters are lost: " + outcome);
+        effects.note(
+                new Notice.Told(
+                        Notice.Code.RECOVERY_ORDERED,
+                        "an operator says that voters are lost: " + outcome));
         repeat(effects);
         advance(now, effects);
     }
@@ -260,7 +263,9 @@ final class RecoveryProtocol {
                         : reason;
         outcome = "refused: " + words;
         phase = Phase.IDLE;
-        effects.warn("a recovery order is refused: " + words);
+        effects.note(
+                new Notice.Told(
+                        Notice.Code.RECOVERY_REFUSED, "a recovery order is refused: " + words));
     }
 
     private void advance(Moment now, Effects effects) {

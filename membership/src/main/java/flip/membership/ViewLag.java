@@ -45,7 +45,7 @@ final class ViewLag {
                 since.filter(from -> now.since(from).compareTo(timeout) > 0).isPresent()
                         && self.isQuorumActing(now, known, known.epoch());
         if (isTooOld && !before) {
-            effects.warn(reason());
+            effects.note(new Notice.Told(Notice.Code.VIEW_LAGGING, reason()));
         }
     }
 
@@ -55,14 +55,9 @@ final class ViewLag {
     }
 
     private String reason() {
-        long epoch = self.knownView().epoch();
         return isDurable(durable)
-                ? "the configuration of view "
-                        + epoch
-                        + " does not reach this server: the others take over its data until then"
-                : "the disk has not taken view "
-                        + epoch
-                        + ": the others take over the data of this server until then";
+                ? "the agreed configuration does not reach this server: the others take over its data until then"
+                : "the disk has not taken what was agreed: the others take over the data of this server until then";
     }
 
     private boolean isDurable(View reached) {

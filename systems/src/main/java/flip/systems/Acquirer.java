@@ -256,13 +256,16 @@ final class Acquirer {
         if (overdue && pendingGroup.markWarned()) {
             actions.add(
                     new Action.Publish(
-                            new Notice.Warned(
-                                    placed
-                                            + " is acquired although "
-                                            + awaited
-                                            + " did not release it within "
-                                            + placed.spec().handoverTimeout().toMillis()
-                                            + " ms: it may be held twice")));
+                            new Notice.Told(
+                                            Notice.Code.HANDOVER_TIMED_OUT,
+                                            placed
+                                                    + " is acquired although "
+                                                    + awaited
+                                                    + " did not release it within "
+                                                    + placed.spec().handoverTimeout().toMillis()
+                                                    + " ms: it may be held twice")
+                                    .with("system", placed.spec().name())
+                                    .with("group", placed.group().name())));
         }
         return overdue;
     }

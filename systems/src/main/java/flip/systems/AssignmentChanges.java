@@ -1,6 +1,6 @@
 package flip.systems;
 
-import com.google.common.base.Joiner;
+import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -25,12 +25,14 @@ import java.util.stream.Stream;
  * for a group that is not configured any more: it has no owner because an operator wants that.
  */
 final class AssignmentChanges {
-    /** Most groups with a notice each. More that move in the same way share one. */
-    private static final int MAX_SINGLE_NOTICES = 10;
 
     private AssignmentChanges() {}
 
-    private record Move(String system, String owners, String previousOwners, String cause) {}
+    private record Move(
+            String system,
+            ImmutableList<ServerId> from,
+            ImmutableList<ServerId> to,
+            String cause) {}
 
     static List<Action> between(Plan before, Plan after) {
         ListMultimap<Move, String> moves =
@@ -43,8 +45,8 @@ final class AssignmentChanges {
                 moves.put(
                         new Move(
                                 placed.spec().name(),
-                                Joiner.on(' ').join(placed.owners()),
-                                Joiner.on(' ').join(previous),
+                                previous,
+                                placed.owners(),
                                 cause(before, after, placed, previous)),
                         placed.group().name());
             }
@@ -60,25 +62,16 @@ final class AssignmentChanges {
                                     after.revision().isPaused())));
         }
         for (Move move : moves.keySet()) {
-            for (String name : names(moves.get(move))) {
-                changes.add(
-                        new Action.Publish(
-                                new Notice.Assigned(
-                                        after.epoch(),
-                                        move.system,
-                                        name,
-                                        move.owners,
-                                        move.previousOwners,
-                                        move.cause)));
-            }
+            changes.add(
+                    new Action.Publish(
+                            new Notice.Assigned(
+                                    move.system,
+                                    ImmutableList.copyOf(moves.get(move)),
+                                    move.from,
+                                    move.to,
+                                    move.cause)));
         }
         return changes;
-    }
-
-    private static List<String> names(List<String> groups) {
-        return groups.size() <= MAX_SINGLE_NOTICES
-                ? groups
-                : List.of(groups.get(0) + " (and " + (groups.size() - 1) + " more)");
     }
 
     private static List<Action> fitnessChanges(View before, Plan plan) {
@@ -91,32 +84,34 @@ final class AssignmentChanges {
                 HealthCondition was = former.healthOf(system);
                 HealthCondition health = present.healthOf(system);
                 if (health.fitness() != was.fitness() || !health.reason().equals(was.reason())) {
-                    boolean unfit = health.fitness() == Fitness.UNFIT;
-                    changes.add(
-                            agreed(
-                                    health.sentence(server, system)
-                                            + (unfit ? stays(server, system, plan) : ""),
-                                    unfit));
+                    changes.add(new Action.Publish(fitness(server, system, health, plan)));
                 }
             }
             for (Fence fence : Sets.difference(present.fenced(), former.fenced())) {
-                changes.add(
-                        agreed(
-                                server
-                                        + " has ended a fence for "
-                                        + fence.system()
-                                        + ": "
-                                        + fence.server()
-                                        + ", incarnation "
-                                        + fence.incarnation().number(),
-                                false));
+                changes.add(new Action.Publish(fenceEnded(server, fence)));
             }
         }
         return changes;
     }
 
-    private static Action agreed(String sentence, boolean isWarning) {
-        return new Action.Publish(new Notice.FitnessAgreed(sentence, isWarning));
+    private static Notice fitness(
+            ServerId server, String system, HealthCondition health, Plan plan) {
+        boolean unfit = health.fitness() == Fitness.UNFIT;
+        String sentence =
+                health.sentence(server, system) + (unfit ? stays(server, system, plan) : "");
+        return new Notice.Told(unfit ? Notice.Code.SERVER_UNFIT : Notice.Code.SERVER_FIT, sentence)
+                .with("server", server)
+                .with("system", system)
+                .with("fitness", Ascii.toLowerCase(health.fitness().name()))
+                .with("reason", health.reason());
+    }
+
+    private static Notice fenceEnded(ServerId by, Fence fence) {
+        String sentence = by + " has ended a fence for " + fence.system() + ": " + fence.server();
+        return new Notice.Told(Notice.Code.FENCE_ENDED, sentence)
+                .with("server", fence.server())
+                .with("system", fence.system())
+                .with("by", by);
     }
 
     /** Why a group moves, as a part of a sentence; empty for the first plan. */
@@ -151,7 +146,7 @@ final class AssignmentChanges {
                 .findFirst()
                 .orElse(
                         isRevised(before, after)
-                                ? "of revision " + after.view().configVersion().version()
+                                ? "of an operator's change"
                                 : "the data of missing servers are dealt anew");
     }
 

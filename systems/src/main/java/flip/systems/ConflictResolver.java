@@ -129,16 +129,19 @@ final class ConflictResolver {
         long repeats = same.map(LastNotice::repeats).orElse(0L);
         actions.add(
                 new Action.Publish(
-                        new Notice.Warned(
-                                name
-                                        + " is claimed by another host, "
-                                        + rival
-                                        + ": "
-                                        + consequence
-                                        + (repeats == 0
-                                                ? ""
-                                                : " (and "
-                                                        + repeats
-                                                        + " more times since the last notice)"))));
+                        new Notice.Told(
+                                        Notice.Code.DATUM_CONTESTED,
+                                        name
+                                                + " is claimed by another host, "
+                                                + rival
+                                                + ": "
+                                                + consequence
+                                                + (repeats == 0
+                                                        ? ""
+                                                        : " (and "
+                                                                + repeats
+                                                                + " more times since the last notice)"))
+                                .with("system", name.system())
+                                .with("datum", name.datum())));
     }
 }

@@ -85,12 +85,15 @@ final class Fences {
         } else if (!until.isAfter(now) && ended.add(fence)) {
             actions.add(
                     new Action.Publish(
-                            new Notice.Warned(
-                                    "the fence of "
-                                            + fence.server()
-                                            + " did not succeed within fence_timeout: "
-                                            + spec.name()
-                                            + " goes on without it")));
+                            new Notice.Told(
+                                            Notice.Code.FENCE_TIMED_OUT,
+                                            "the fence of "
+                                                    + fence.server()
+                                                    + " did not succeed within fence_timeout: "
+                                                    + spec.name()
+                                                    + " goes on without it")
+                                    .with("server", fence.server())
+                                    .with("system", spec.name())));
         }
         boolean first =
                 spec.servers().stream().filter(view::isAvailable).limit(1).anyMatch(self::equals);

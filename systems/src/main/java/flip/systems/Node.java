@@ -1,7 +1,9 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Effect;
+import flip.membership.MemberStatus;
 import flip.membership.Membership;
 import flip.membership.Notice;
 import flip.membership.Rules;
@@ -190,7 +192,8 @@ public final class Node {
             return Optional.of(catalogCache.read(text).configuration());
         } catch (IllegalArgumentException refused) {
             world.publish(
-                    new Notice.Warned(
+                    new Notice.Told(
+                            Notice.Code.CONFIG_REFUSED,
                             "a configuration is refused, nothing changes: "
                                     + refused.getMessage()));
             return Optional.empty();
@@ -277,7 +280,7 @@ public final class Node {
             nodeExit = Optional.of(how);
             reconciler.releaseAll(membership.incarnation().number());
             if (!warning.isEmpty()) {
-                world.publish(new Notice.Warned("this server " + warning));
+                world.publish(new Notice.Told(Notice.Code.CLUSTER_LEFT, "this server " + warning));
             }
         }
     }
@@ -437,6 +440,16 @@ public final class Node {
     /** Sentences about interfaces on which this server is not heard, for an unknown reason. */
     public List<String> linkProblems() {
         return reconciler.links().problems();
+    }
+
+    /** State of a datum on this server. */
+    public NodeStatus.HoldingState stateOf(DatumName name) {
+        return reconciler.holdings().state(name);
+    }
+
+    /** What this server knew of the others at the last step. */
+    public ImmutableSortedMap<ServerId, MemberStatus> members() {
+        return membership.members(lastStep);
     }
 
     /** Plan that is in force. */

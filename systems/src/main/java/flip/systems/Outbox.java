@@ -74,7 +74,8 @@ final class Outbox {
     void hold(Effect.Send say, World world) {
         if (hold(say)) {
             world.publish(
-                    new Notice.Warned(
+                    new Notice.Told(
+                            Notice.Code.DISK_SLOW,
                             "the disk is slower than the cluster: "
                                     + behind()
                                     + " writes wait for it, and messages that wait for them get lost"));

@@ -198,7 +198,12 @@ final class Reconciler {
     /** Releases a datum that somebody else put on this host, if it belongs to another server. */
     void found(DatumName name) {
         if (desiredState.isOfAnother(name) && !holdings.isHeld(name)) {
-            publish(new Notice.Warned(name + " belongs to another server: it is released here"));
+            publish(
+                    new Notice.Told(
+                                    Notice.Code.DATUM_MISPLACED,
+                                    name + " belongs to another server: it is released here")
+                            .with("system", name.system())
+                            .with("datum", name.datum()));
             desiredState.plan().configured(name).ifPresent(holdings::sweepForeign);
             trigger.change();
         }

@@ -99,18 +99,24 @@ final class RunResults {
             case NOT_ACQUIRED -> {
                 if (rollbacks.trySkip(holding.name())) {
                     publish(
-                            new Notice.Warned(
-                                    placed
-                                            + " goes on without its new datum "
-                                            + holding.name().datum()
-                                            + ": correct that, or try again with `flip failback`"));
+                            new Notice.Told(
+                                            Notice.Code.DATUM_FAILED,
+                                            placed
+                                                    + " goes on without its new datum "
+                                                    + holding.name().datum()
+                                                    + ": correct that, or try again with `flip failback`")
+                                    .with("system", placed.spec().name())
+                                    .with("datum", holding.name().datum()));
                     return;
                 }
                 if (rollbacks.failed(placed, holding.configuredDatum(), reason)) {
                     publish(
-                            new Notice.Warned(
-                                    placed
-                                            + " goes back to its former settings, because the new ones fail"));
+                            new Notice.Told(
+                                            Notice.Code.SETTINGS_ROLLED_BACK,
+                                            placed
+                                                    + " goes back to its former settings, because the new ones fail")
+                                    .with("system", placed.spec().name())
+                                    .with("group", placed.group().name()));
                 } else {
                     pendingGroups.failed(
                             now, placed, desiredState.history().previousOwners(holding.name()));
@@ -128,7 +134,12 @@ final class RunResults {
     /** Has a datum put back that somebody removed. */
     void removed(DatumName name) {
         if (holdings.state(name) == HoldingState.ALIVE) {
-            publish(new Notice.Warned(name + " is lost: somebody else removed it"));
+            publish(
+                    new Notice.Told(
+                                    Notice.Code.DATUM_LOST,
+                                    name + " is lost: somebody else removed it")
+                            .with("system", name.system())
+                            .with("datum", name.datum()));
             acquirer.requestRepair(name);
             trigger.ended(name);
         }
@@ -140,7 +151,12 @@ final class RunResults {
                 .filter(holding -> holding.state() == HoldingState.ALIVE)
                 .ifPresent(
                         holding -> {
-                            publish(new Notice.Warned(name + " is lost: " + reason));
+                            publish(
+                                    new Notice.Told(
+                                                    Notice.Code.DATUM_LOST,
+                                                    name + " is lost: " + reason)
+                                            .with("system", name.system())
+                                            .with("datum", name.datum()));
                             holdings.release(now, holding);
                             trigger.ended(name);
                         });
@@ -171,13 +187,16 @@ final class RunResults {
         boolean last = count > (spec.supervision().run().isPresent() ? spec.retries() : 1);
         pendingGroups.of(placed.get()).failedWhileHeld(now, count, last);
         publish(
-                new Notice.Warned(
-                        name
-                                + " has failed: "
-                                + reason
-                                + (last
-                                        ? "; another server is asked to take it"
-                                        : "; it is started again")));
+                new Notice.Told(
+                                Notice.Code.DATUM_FAILED,
+                                name
+                                        + " has failed: "
+                                        + reason
+                                        + (last
+                                                ? "; another server is asked to take it"
+                                                : "; it is started again"))
+                        .with("system", name.system())
+                        .with("datum", name.datum()));
         Holding holding = holdings.find(name).orElseThrow();
         holding.failed(count, reason);
         holdings.release(now, holding);

@@ -304,7 +304,8 @@ class NodeTest {
 
         assertThat(all.testNode("flip").notices)
                 .contains(
-                        new Notice.Warned(
+                        new Notice.Told(
+                                Notice.Code.CONFIG_REFUSED,
                                 "a configuration is refused, nothing changes: line 1 is no"
                                         + " configuration"));
     }

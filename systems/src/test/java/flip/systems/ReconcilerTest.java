@@ -11,10 +11,12 @@ import static flip.systems.Given.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableList;
 import flip.membership.Notice;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus.HoldingState;
@@ -371,13 +373,29 @@ class ReconcilerTest {
         stage.reconcile();
         assertThat(stage.notices)
                 .containsExactly(
-                        new Notice.Assigned(1, "ip", "1", "a", "", ""),
-                        new Notice.Assigned(1, "ip", "2", "b", "", ""));
+                        new Notice.Assigned(
+                                "ip",
+                                ImmutableList.of("1"),
+                                ImmutableList.of(),
+                                ImmutableList.of(new ServerId("a")),
+                                ""),
+                        new Notice.Assigned(
+                                "ip",
+                                ImmutableList.of("2"),
+                                ImmutableList.of(),
+                                ImmutableList.of(new ServerId("b")),
+                                ""));
 
         stage.installs(view(2, CATALOG, "b", "c"), CATALOG);
         stage.reconcile();
         assertThat(stage.notices)
-                .containsExactly(new Notice.Assigned(2, "ip", "1", "b", "a", "a is down"));
+                .containsExactly(
+                        new Notice.Assigned(
+                                "ip",
+                                ImmutableList.of("1"),
+                                ImmutableList.of(new ServerId("a")),
+                                ImmutableList.of(new ServerId("b")),
+                                "a is down"));
 
         ClusterSpec empty = clusterSpec(1, SERVERS);
         stage.installs(view(3, empty, "a", "b", "c"), empty);

@@ -1,5 +1,6 @@
 package flip.agent.address;
 
+import flip.agent.api.EventCode;
 import flip.agent.driver.DriverMessage;
 import flip.agent.driver.DriverProcess;
 import flip.agent.driver.DriverStarter;
@@ -8,6 +9,7 @@ import flip.agent.driver.ResidentProgram;
 import flip.agent.driver.Supervisor;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptResolver;
+import flip.agent.telemetry.Events;
 import flip.systems.Event;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -273,7 +275,10 @@ public final class AddressWatch implements AutoCloseable {
             ready = true;
             orders.add(new Directive.Ready());
             trouble.ifPresent(
-                    why -> log.info("it is noticed again when another host claims an address"));
+                    why ->
+                            Events.of(EventCode.WATCH_RECOVERED)
+                                    .publish(
+                                            "it is noticed again when another host claims an address"));
             trouble = Optional.empty();
             misses = 0;
             lookNanos = nowNanos + look.toNanos();
@@ -309,14 +314,16 @@ public final class AddressWatch implements AutoCloseable {
             } else if (message instanceof DriverMessage.Links) {
                 linksChange.run();
             } else if (message instanceof DriverMessage.Deaf deaf) {
-                log.warn(
-                        "nobody here notices when another host claims an address of {}: {}",
-                        DriverMessage.shown(deaf.networkInterface()),
-                        DriverMessage.shown(deaf.reason()));
+                Events.of(EventCode.WATCH_FAILED)
+                        .publish(
+                                "nobody here notices when another host claims an address of {}: {}",
+                                DriverMessage.shown(deaf.networkInterface()),
+                                DriverMessage.shown(deaf.reason()));
             } else if (message instanceof DriverMessage.Hears hears) {
-                log.info(
-                        "it is noticed again when another host claims an address of {}",
-                        DriverMessage.shown(hears.networkInterface()));
+                Events.of(EventCode.WATCH_RECOVERED)
+                        .publish(
+                                "it is noticed again when another host claims an address of {}",
+                                DriverMessage.shown(hears.networkInterface()));
             } else {
                 return message instanceof DriverMessage.Echo;
             }
@@ -351,7 +358,7 @@ public final class AddressWatch implements AutoCloseable {
                 String sentence =
                         "nobody here notices when another host claims an address: " + reason;
                 if (trouble.isEmpty()) { // Once, until it runs again.
-                    log.warn("{}", sentence);
+                    Events.of(EventCode.WATCH_FAILED).publish("{}", sentence);
                 }
                 trouble = Optional.of(sentence);
             }

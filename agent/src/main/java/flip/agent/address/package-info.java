@@ -1,7 +1,8 @@
 /**
  * Watches the virtual addresses: which are on this host, and which another host claims.
  *
- * <p>May use the core, {@code os}, {@code driver}, {@code script} and {@code config}.
+ * <p>May use the core, {@code os}, {@code api}, {@code telemetry}, {@code driver}, {@code script}
+ * and {@code config}.
  */
 @NullMarked
 package flip.agent.address;

@@ -9,7 +9,6 @@ import com.google.gson.annotations.JsonAdapter;
 @JsonAdapter(LowerCaseEnums.class)
 public enum EventCode {
     // Failovers.
-    FAILOVER_STARTED(Severity.INFO, Shown.IN_DETAILS),
     FAILOVER_STALLED(Severity.ERROR),
     FAILOVER_ENDED(Severity.NOTICE),
     ASSIGNED(Severity.INFO, Shown.IN_DETAILS),
@@ -57,10 +56,7 @@ public enum EventCode {
     SCRIPT_RAN(Severity.INFO, Shown.IN_DETAILS),
     SCRIPT_FAILED(Severity.WARNING),
     SCRIPT_OUTPUT(Severity.INFO, Shown.IN_DETAILS),
-    HOOK_RAN(Severity.INFO, Shown.IN_DETAILS),
-    HOOK_FAILED(Severity.WARNING),
-    DRIVER_FAILED(Severity.WARNING),
-    DRIVER_UNUSABLE(Severity.ERROR),
+    DRIVER_FAILED(Severity.ERROR),
     DRIVER_LOCK_FAILED(Severity.WARNING),
     DRIVER_LINGERS(Severity.WARNING),
     WATCH_FAILED(Severity.WARNING),
@@ -89,7 +85,7 @@ public enum EventCode {
     CLOCK_JUMPED(Severity.WARNING),
     DISK_SLOW(Severity.WARNING),
     FILE_FAILED(Severity.WARNING),
-    EVENTS_DROPPED(Severity.INFO);
+    EVENTS_DROPPED(Severity.INFO, Shown.IN_DETAILS);
 
     private enum Shown {
         ALWAYS,

@@ -3,6 +3,7 @@ package flip.agent.api;
 import com.google.gson.annotations.JsonAdapter;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param to empty while no server can take the data
  * @param reason the cause in words, such as "web1 is down"
  * @param startedAt when the former owner stopped to serve the data
- * @param endedAt when the new owner had all the data; null while they are on nobody
+ * @param endedAt when the new owner had all the data; null while they are on nobody. If the gap is
+ *     not known, the time of the last known step
  * @param gapMs time between these two; null before the end, and if this server missed a part
  * @param estimated whether this server could not measure the gap exactly
  * @param steps oldest first
@@ -41,7 +43,7 @@ public record Failover(
         List<Step> steps,
         String advice) {
     /** Most data that a failover names. */
-    public static final int MAX_DATA = 5000;
+    public static final int MAX_DATA = 1000;
 
     public Failover {
         Objects.requireNonNull(system, "system");
@@ -49,10 +51,57 @@ public record Failover(
         Objects.requireNonNull(reason, "reason");
         Objects.requireNonNull(advice, "advice");
         startedAt = Instant.parse(startedAt).toString();
+        if (data.isEmpty()) {
+            throw new IllegalArgumentException("failover " + id + " names no datum");
+        }
         data = List.copyOf(data);
         from = List.copyOf(from);
         to = List.copyOf(to);
         steps = List.copyOf(steps);
+    }
+
+    /** The same failover, after this server has lost sight of it. Its gap stays unknown. */
+    public Failover abandoned() {
+        String last = steps.isEmpty() ? startedAt : steps.get(steps.size() - 1).time();
+        return new Failover(
+                id, system, data, count, from, to, cause, reason, startedAt, last, null, true,
+                steps, "");
+    }
+
+    /** What moved and why, for people. */
+    public String summary() {
+        String names =
+                system + "/" + data.get(0) + (count > 1 ? " and " + (count - 1) + " more" : "");
+        String source = String.join(" ", from);
+        String target = String.join(" ", to);
+        if (to.isEmpty()) {
+            return names
+                    + " left "
+                    + source
+                    + ", because "
+                    + reason
+                    + ", and no server can take over";
+        }
+        if (endedAt != null && from.equals(to)) {
+            return names + " came back to " + target + " after an outage (" + reason + ")";
+        }
+        String verb = endedAt == null ? " should move" : gapMs == null ? " went" : " moved";
+        return names + verb + " from " + source + " to " + target + ", because " + reason;
+    }
+
+    /** The gap and how sure it is, for people. */
+    public String gapText() {
+        if (gapMs == null) {
+            return endedAt == null ? "no owner yet" : "this server could not measure the gap";
+        }
+        boolean isReported =
+                steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
+        boolean isUpperBound = isReported || cause == Cause.SERVER_DOWN;
+        return "no owner for "
+                + (isUpperBound ? "up to " : estimated ? "about " : "")
+                + (gapMs < 1000
+                        ? gapMs + " ms"
+                        : String.format(Locale.ROOT, "%.1f s", gapMs / 1000.0));
     }
 
     /** Why data move. */
@@ -60,7 +109,7 @@ public record Failover(
     public enum Cause {
         /** The owner was voted down. */
         SERVER_DOWN,
-        /** The agent of the owner was stopped. */
+        /** The agent of the owner was stopped, or it was killed and its driver handed over. */
         SERVER_LEFT,
         /** A health check, interface or driver of the owner failed. */
         UNHEALTHY,
@@ -85,7 +134,7 @@ public record Failover(
         LAST_HEARD,
         SUSPECTED,
         AGREED,
-        FENCED,
+
         RELEASED,
         ACQUIRED
     }

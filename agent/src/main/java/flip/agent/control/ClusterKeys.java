@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import flip.agent.api.ApiJson;
 import flip.agent.api.CommandRequest;
+import flip.agent.api.EventCode;
 import flip.agent.api.KeyReport;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
@@ -22,6 +23,7 @@ import flip.agent.net.KeyRing;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.agent.runtime.KeyService;
+import flip.agent.telemetry.Events;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.placement.DocumentDraft;
@@ -39,8 +41,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The keys of this server. The agreed document names the keys of the cluster by their ids. Each
@@ -50,7 +50,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterKeys implements KeyService {
     private static final String KEY = "key";
     private static final String WITHOUT = "without";
-    private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
     private final ClusterAccess cluster;
     private final SideFile file;
@@ -89,9 +88,11 @@ public final class ClusterKeys implements KeyService {
             return;
         }
         if (file.makePrivate()) {
-            log.warn(
-                    "{} now has mode 600. If other users could read it before, replace the keys",
-                    file());
+            Events.of(EventCode.KEYS_EXPOSED)
+                    .with("file", file())
+                    .publish(
+                            "{} now has mode 600. If other users could read it before, replace the keys",
+                            file());
         }
         isStored = true;
         // The parser's report of an error could quote a key, so it is not passed on.
@@ -267,10 +268,11 @@ public final class ClusterKeys implements KeyService {
         isStored = true;
         fresh.removeAll(found);
         cluster.useKeys(ring());
-        log.info(
-                "this server encrypts with key {}, and accepts {}",
-                KeyRing.id(found.get(0)),
-                ids(found));
+        Events.of(EventCode.KEYS_CHANGED)
+                .publish(
+                        "this server encrypts with key {}, and accepts {}",
+                        KeyRing.id(found.get(0)),
+                        ids(found));
     }
 
     // The commands.

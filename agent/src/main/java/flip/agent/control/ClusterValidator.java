@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import com.google.common.collect.EvictingQueue;
+import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.net.NetworkPaths;
 import flip.agent.os.IpAddress;
@@ -8,6 +9,7 @@ import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.agent.telemetry.Events;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
@@ -28,8 +30,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Has a new configuration checked on each server that is up and carries a system, before it is
@@ -46,8 +46,6 @@ public final class ClusterValidator {
 
     /** Most requests that are remembered as answered. */
     private static final int MAX_ANSWERED = 1024;
-
-    private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
     private record Answer(ServerId server, String refusal) {}
 
@@ -178,9 +176,11 @@ public final class ClusterValidator {
         }
         silent.forEach(
                 server ->
-                        log.warn(
-                                "{} has not said whether the new configuration works there",
-                                server));
+                        Events.of(EventCode.CONFIG_UNCHECKED)
+                                .with("server", server)
+                                .publish(
+                                        "{} has not said whether the new configuration works there",
+                                        server));
         return Optional.empty();
     }
 
@@ -217,10 +217,12 @@ public final class ClusterValidator {
                                                     new Message.ValidationResult(
                                                             request.nonce(), refusal));
                                         } else {
-                                            log.warn(
-                                                    "the new configuration of {} is not checked: {}",
-                                                    from,
-                                                    fault.toString());
+                                            Events.of(EventCode.CONFIG_UNCHECKED)
+                                                    .with("server", from)
+                                                    .publish(
+                                                            "the new configuration of {} is not checked: {}",
+                                                            from,
+                                                            fault.toString());
                                         }
                                     });
         }

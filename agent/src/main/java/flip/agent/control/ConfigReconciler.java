@@ -2,6 +2,7 @@ package flip.agent.control;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.CommandException;
+import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.ConfigDifferences;
@@ -10,6 +11,7 @@ import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.agent.telemetry.Events;
 import flip.systems.ConfigFilePolicy;
 import flip.systems.ConstraintTimers;
 import flip.systems.catalog.ClusterSpec;
@@ -133,7 +135,8 @@ public final class ConfigReconciler implements AutoCloseable {
         } catch (IllegalStateException e) {
             log.debug("the node is asked again: {}", e.getMessage());
         } catch (RuntimeException e) {
-            log.error("files, orders and keys are not looked after, for now", e);
+            Events.of(EventCode.AGENT_FAILED)
+                    .publish("files, orders and keys are not looked after, for now", e);
             pause = Optional.of(PERIOD);
         }
         pause.ifPresent(
@@ -152,11 +155,14 @@ public final class ConfigReconciler implements AutoCloseable {
             return;
         }
         if (read.file().configuration().equals(host.settings().clusterSpec().configuration())) {
-            log.info("{} has no change of the cluster's configuration", ownFile.path());
+            Events.of(EventCode.CONFIG_UNCHANGED)
+                    .with("file", ownFile.path())
+                    .publish("{} has no change of the cluster's configuration", ownFile.path());
         } else {
-            log.warn(
-                    "{} waits until this server is in a cluster. To form one with it, restart the agent",
-                    ownFile.path());
+            Events.of(EventCode.CONFIG_WARNING)
+                    .publish(
+                            "{} waits until this server is in a cluster. To form one with it, restart the agent",
+                            ownFile.path());
         }
     }
 
@@ -244,7 +250,9 @@ public final class ConfigReconciler implements AutoCloseable {
         }
         if (decision instanceof ConfigFilePolicy.Unchanged) {
             cluster.fileRead(read.file());
-            log.info("{} has no change of the cluster's configuration", ownFile.path());
+            Events.of(EventCode.CONFIG_UNCHANGED)
+                    .with("file", ownFile.path())
+                    .publish("{} has no change of the cluster's configuration", ownFile.path());
         } else {
             refuse(
                     "differs from the configuration in force, whose version is "
@@ -263,7 +271,7 @@ public final class ConfigReconciler implements AutoCloseable {
                 Problem.of(ProblemCode.CONFIG_REFUSED, ownFile.path() + " " + why)
                         .withRemedy(remedy);
         refusal = Optional.of(problem);
-        log.error("{}", problem.line());
+        Events.of(EventCode.CONFIG_REFUSED).publish("{}", problem.line());
     }
 
     /** Ends the orders whose time is over. Returns the pause until the next look for that. */

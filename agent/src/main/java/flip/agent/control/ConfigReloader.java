@@ -1,5 +1,6 @@
 package flip.agent.control;
 
+import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.ConfigurationFile;
@@ -7,13 +8,12 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.RestartKeys;
 import flip.agent.config.Settings;
+import flip.agent.telemetry.Events;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the configuration file again on request. The cluster's part is proposed to the quorum. For
@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class ConfigReloader implements Runnable {
     /** Most errors in the status. {@code flip validate} shows all. */
     private static final int MAX_SHOWN_ERRORS = 3;
-
-    private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
     private final Path config;
     private final Settings settings;
@@ -78,16 +76,17 @@ public final class ConfigReloader implements Runnable {
                         config, new LocalIdSource.Named(settings.self().value()), false);
         for (var problem : readResult.problems()) {
             if (problem.isError()) {
-                log.error("{}", problem.line());
+                Events.of(EventCode.CONFIG_REFUSED).publish("{}", problem.line());
             } else {
-                log.warn("{}", problem.line());
+                Events.of(EventCode.CONFIG_WARNING).publish("{}", problem.line());
             }
         }
         if (readResult instanceof ReadResult.Accepted accepted) {
             take(accepted.settings());
         } else {
             refusal = refusal(config, readResult.problems());
-            log.error("{} has errors, and is refused: nothing changes", config);
+            Events.of(EventCode.CONFIG_REFUSED)
+                    .publish("{} has errors, and is refused: nothing changes", config);
         }
     }
 
@@ -98,7 +97,8 @@ public final class ConfigReloader implements Runnable {
             restart.remove("key");
         }
         if (!restart.isEmpty()) {
-            log.warn("{}: needs a restart: {}", config, String.join(", ", restart));
+            Events.of(EventCode.CONFIG_WARNING)
+                    .publish("{}: needs a restart: {}", config, String.join(", ", restart));
         }
         // An operator must not believe that a reload has revoked a key or a program.
         Stream<Problem> notRevoked =

@@ -1,5 +1,6 @@
 package flip.agent.control;
 
+import flip.agent.api.EventCode;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -8,18 +9,16 @@ import flip.agent.config.Settings;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.agent.telemetry.Events;
 import flip.membership.protocol.ConfigVersion;
 import flip.systems.ConfigFilePolicy;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** This server's configuration file, and the last configuration in force that it agreed with. */
 final class LocalConfigFile {
-    private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
     private final Path path;
     private final Settings started;
@@ -83,9 +82,10 @@ final class LocalConfigFile {
             try {
                 note.write(text);
             } catch (DataDirException e) {
-                log.warn(
-                        "{}; after a restart, a changed file may be refused as stale",
-                        e.getMessage());
+                Events.of(EventCode.FILE_FAILED)
+                        .publish(
+                                "{}; after a restart, a changed file may be refused as stale",
+                                e.getMessage());
             }
         }
     }
@@ -94,7 +94,7 @@ final class LocalConfigFile {
         try {
             return base.isPresent() ? base : note.read();
         } catch (DataDirException e) {
-            log.warn("{}", e.getMessage());
+            Events.of(EventCode.FILE_FAILED).publish("{}", e.getMessage());
             return Optional.empty();
         }
     }

@@ -1,5 +1,7 @@
 package flip.agent.driver;
 
+import flip.agent.api.EventCode;
+import flip.agent.telemetry.Events;
 import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
@@ -8,8 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One driver: its requests, leases, last will, and what it holds. When its process is gone, each
@@ -27,8 +27,6 @@ final class Driver implements ResidentProgram {
 
     /** Pause while nothing is held. */
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(5);
-
-    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final String name;
     private final Duration replyTimeout;
@@ -203,11 +201,14 @@ final class Driver implements ResidentProgram {
     @Override
     public boolean onMessage(DriverMessage message, long nowNanos) {
         if (message instanceof DriverMessage.Finished job) {
-            log.info(
-                    "{}/{} is not started again: {}",
-                    job.system(),
-                    job.datum(),
-                    DriverMessage.shown(job.how()));
+            Events.of(EventCode.JOB_FINISHED)
+                    .with("system", job.system())
+                    .with("datum", job.datum())
+                    .publish(
+                            "{}/{} is not started again: {}",
+                            job.system(),
+                            job.datum(),
+                            DriverMessage.shown(job.how()));
             return true;
         }
         if (message instanceof DriverMessage.Lost lost) {
@@ -263,7 +264,7 @@ final class Driver implements ResidentProgram {
     @Override
     public void onExit(String reason) {
         if (wanted.orElse(false) || !requests.isIdle() || !held.isEmpty()) {
-            log.error("{}", reason);
+            Events.of(EventCode.DRIVER_FAILED).with("driver", name).publish("{}", reason);
         }
         wasReady = ready;
         ready = false;

@@ -1,7 +1,9 @@
 package flip.agent.driver;
 
+import flip.agent.api.EventCode;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptResolver;
+import flip.agent.telemetry.Events;
 import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
@@ -16,16 +18,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The resident drivers of one agent, by name. */
 public final class DriverRegistry implements AutoCloseable {
 
     /** Time for the release of everything when the agent ends without a release before. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final ScriptResolver folders;
     private final Path dataDir;
@@ -162,9 +160,11 @@ public final class DriverRegistry implements AutoCloseable {
             for (DriverProcess each : ending) {
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                 if (!each.awaitEnd(Math.max(0, left))) {
-                    log.warn(
-                            "driver process {} still gives back what it held; it ends by itself",
-                            each.pid());
+                    Events.of(EventCode.DRIVER_LINGERS)
+                            .with("pid", each.pid())
+                            .publish(
+                                    "driver process {} still gives back what it held; it ends by itself",
+                                    each.pid());
                 }
             }
         } catch (InterruptedException e) {

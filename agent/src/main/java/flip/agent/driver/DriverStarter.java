@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.agent.api.EventCode;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.os.FileAccess;
@@ -7,6 +8,7 @@ import flip.agent.os.TemporaryFolder;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.StartFailure;
+import flip.agent.telemetry.Events;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -19,8 +21,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts processes of one resident program. Callers hold no lock, because a disk may not answer.
@@ -30,7 +30,6 @@ public final class DriverStarter {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private static final int MAX_FILE_NAME_LENGTH = 200;
-    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final String name;
     private final ScriptResolver folders;
@@ -104,12 +103,22 @@ public final class DriverStarter {
                 makePrivate(lock);
                 return lock;
             }
-            log.warn("driver {} may not read its lock {}", name, lock);
+            Events.of(EventCode.DRIVER_LOCK_FAILED)
+                    .with("driver", name)
+                    .publish("driver {} may not read its lock {}", name, lock);
         } catch (IOException e) {
-            log.warn("driver {} cannot have its lock in {}: {}", name, dataDir, e.toString());
+            Events.of(EventCode.DRIVER_LOCK_FAILED)
+                    .with("driver", name)
+                    .publish(
+                            "driver {} cannot have its lock in {}: {}",
+                            name,
+                            dataDir,
+                            e.toString());
         }
         Path other = Files.createTempFile(TemporaryFolder.path(), "flip-", ".lock");
-        log.warn("driver {} has its lock in {} until this process ends", name, other);
+        Events.of(EventCode.DRIVER_LOCK_FAILED)
+                .with("driver", name)
+                .publish("driver {} has its lock in {} until this process ends", name, other);
         elsewhere = Optional.of(other);
         return other;
     }
@@ -154,7 +163,10 @@ public final class DriverStarter {
         try {
             new SideFile(lock).makePrivate();
         } catch (DataDirException e) {
-            log.warn("other users may be able to block driver {}: {}", name, e.getMessage());
+            Events.of(EventCode.DRIVER_LOCK_FAILED)
+                    .with("driver", name)
+                    .publish(
+                            "other users may be able to block driver {}: {}", name, e.getMessage());
         }
     }
 

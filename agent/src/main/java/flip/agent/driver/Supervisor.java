@@ -1,12 +1,14 @@
 package flip.agent.driver;
 
 import com.google.common.collect.Comparators;
+import flip.agent.api.EventCode;
 import flip.agent.driver.ResidentProgram.Demand;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.os.TextSanitizer;
 import flip.agent.script.Deadline;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.StartFailure;
+import flip.agent.telemetry.Events;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,8 +16,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one resident program running: starts its process, replaces it when it hangs, and starts the
@@ -32,8 +32,6 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     /** Number of reported waits for each line in the log. The first line is the third. */
     private static final int WAITS_PER_LINE = 20;
-
-    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     /** State of the process. */
     public enum Phase {
@@ -367,7 +365,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
                 "%s waits for its former process %d, which has the lock %s: kill -9 it if it hangs"
                         .formatted(name, former, from.lock().map(Path::toString).orElse(""));
         if (++waits % WAITS_PER_LINE == 3) {
-            log.warn("{}", trouble);
+            Events.of(EventCode.DRIVER_LOCK_FAILED).with("driver", name).publish("{}", trouble);
         }
     }
 

@@ -3,6 +3,7 @@ package flip.agent.hooks;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
+import flip.agent.telemetry.Events;
 import flip.membership.Notice;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
@@ -21,8 +22,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What checks and hooks need of the agent. Any thread may use it.
@@ -38,7 +37,6 @@ public record HookContext(
         Supplier<Plan> plans,
         ProgramRunner programs,
         Plugins plugins) {
-    private static final Logger log = LoggerFactory.getLogger("flip.scripts");
 
     public void execute(Runnable task) {
         loop.execute(task);
@@ -87,28 +85,16 @@ public record HookContext(
                         datum,
                         variables,
                         limit,
-                        line -> log.info("{} {}: {} says: {}", system, datum.id(), event, line));
+                        line -> Events.scriptSaid(system, datum.id(), event, line));
         Future<?> unused = run.thenAccept(outcome -> log(event, system, datum, outcome));
         return run;
     }
 
     private static void log(String event, String system, Datum datum, RunOutcome outcome) {
         boolean failed = !outcome.reason().isEmpty();
-        String sentence =
+        Events.scriptRan(
                 new Notice.ScriptRan(
-                                system,
-                                datum.id(),
-                                event,
-                                outcome.took(),
-                                failed,
-                                outcome.reason(),
-                                "")
-                        .sentence();
-        if (failed) {
-            log.warn("{}", sentence);
-        } else {
-            log.info("{}", sentence);
-        }
+                        system, datum.id(), event, outcome.took(), failed, outcome.reason(), ""));
     }
 
     /** Has the event loop take the outcome of a run. */

@@ -1,11 +1,13 @@
 package flip.agent.plugins;
 
 import com.google.common.base.Stopwatch;
+import flip.agent.api.EventCode;
 import flip.agent.os.FileAccess;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
+import flip.agent.telemetry.Events;
 import flip.plugin.Plugin;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
@@ -33,8 +35,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The plugins of this host. A driver or listener that throws is switched off until the agent
@@ -44,8 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class Plugins {
     /** Time to load a jar, and for a call of a listener. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Logger log = LoggerFactory.getLogger("flip.health");
 
     private final Duration listenerTimeout;
     private final Map<String, Plugin> byName = new TreeMap<>();
@@ -250,7 +248,9 @@ public final class Plugins {
             long dueNanos = System.nanoTime() + limit.toNanos();
             T result = Threads.callWithTimeout(limit, () -> noted(name, dueNanos, task));
             if (!isOff(name) && late.remove(name) != null) {
-                log.info("plugin {} answers in time again", name);
+                Events.of(EventCode.PLUGIN_RECOVERED)
+                        .with("plugin", name)
+                        .publish("plugin {} answers in time again", name);
             }
             return Optional.of(result);
         } catch (ExecutionException e) {
@@ -260,7 +260,7 @@ public final class Plugins {
                     "plugin %s is switched off while a call hangs: it did not answer within %d ms"
                             .formatted(name, limit.toMillis());
             if (late.putIfAbsent(name, sentence) == null) {
-                log.error("{}", sentence);
+                Events.of(EventCode.PLUGIN_FAILED).with("plugin", name).publish("{}", sentence);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -288,7 +288,7 @@ public final class Plugins {
     private void switchOff(String name, String why) {
         String sentence = "plugin " + name + " is switched off until the agent restarts: " + why;
         if (off.putIfAbsent(name, sentence) == null) {
-            log.error("{}", sentence);
+            Events.of(EventCode.PLUGIN_FAILED).with("plugin", name).publish("{}", sentence);
         }
     }
 }

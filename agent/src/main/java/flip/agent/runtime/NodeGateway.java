@@ -88,7 +88,7 @@ public final class NodeGateway implements ClusterAccess {
         CompletableFuture<Notice.ProposalEnded> ended = new CompletableFuture<>();
         submit(
                 present -> {
-                    present.node().notices().expect(next.configuration().configVersion(), ended);
+                    present.node().expectProposal(next.configuration().configVersion(), ended);
                     present.node().dispatch(new Event.Propose(base, next.configuration().text()));
                 });
         return ended;

@@ -12,6 +12,7 @@ import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
 import flip.membership.Notice;
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -29,11 +30,15 @@ import flip.systems.RunOutcome;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.placement.Plan;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -59,7 +64,7 @@ public final class NodeLoop implements World {
     private final RunDispatcher starter;
     private final HealthChecks health;
     private final Hooks hooks;
-    private final MoveLogger moves;
+    private final FailoverTracker failovers;
     private final SlowReleases slowReleases;
     private final ControlMessageHandler controlMessages;
     private final Inbox inbox;
@@ -68,7 +73,9 @@ public final class NodeLoop implements World {
     private final World recorded;
     private final List<String> unsafe;
     private final CompletableFuture<NodeExit> nodeExit = new CompletableFuture<>();
-    private final NoticeLogger notices = new NoticeLogger();
+    private final NoticePublisher notices = new NoticePublisher();
+    private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> proposals =
+            new HashMap<>();
     private Optional<SealedEndpoint> endpoint = Optional.empty();
 
     /** Cluster spec in force; that of the file until a view and its configuration are known. */
@@ -77,6 +84,9 @@ public final class NodeLoop implements World {
     private boolean isInForce;
     private boolean over;
     private volatile Optional<HostMonitor> hostMonitor = Optional.empty();
+
+    /** Plan as of the last step; for the threads of hooks. */
+    private volatile Plan plan;
 
     /** Time left of the lease, as of the last step; for the threads of scripts. */
     private volatile Supplier<Duration> leaseLeft = () -> Duration.ZERO;
@@ -110,8 +120,14 @@ public final class NodeLoop implements World {
         this.nodeServices = nodeServices;
         this.starter =
                 new RunDispatcher(this, nodeServices, driverAdapter, duplicateDetector, inbox);
-        this.moves = new MoveLogger(node, settings.self());
-        HookContext access = nodeServices.access(settings.self(), this, moves::plan);
+        this.plan = node.plan();
+        this.failovers =
+                new FailoverTracker(
+                        settings.self(),
+                        node,
+                        nodeServices.journal().abandonFailovers(),
+                        new FailoverPublisher(nodeServices.journal()));
+        HookContext access = nodeServices.access(settings.self(), this, () -> plan);
         this.health = new HealthChecks(access);
         this.hooks = new Hooks(access);
         this.controlMessages =
@@ -188,8 +204,10 @@ public final class NodeLoop implements World {
         return slowReleases;
     }
 
-    NoticeLogger notices() {
-        return notices;
+    /** Names who waits for the end of a proposal. Only on the event loop. */
+    void expectProposal(ConfigVersion proposed, CompletableFuture<Notice.ProposalEnded> ended) {
+        proposals.values().removeIf(CompletableFuture::isDone);
+        proposals.put(proposed, ended);
     }
 
     ControlMessageHandler controlMessages() {
@@ -264,7 +282,7 @@ public final class NodeLoop implements World {
         }
         driverAdapter.renew();
         watchAdapter.renew();
-        moves.stepped();
+        plan = node.plan();
         wake();
         return true;
     }
@@ -310,8 +328,7 @@ public final class NodeLoop implements World {
                 task.run();
             } finally {
                 // Last, because a log line takes longer than what it reports.
-                untold.forEach(notices::log);
-                untold.clear();
+                publishNotices();
             }
             if (!over) { // After the log, where a cause must come before its effect.
                 health.use(node.plan());
@@ -320,6 +337,26 @@ public final class NodeLoop implements World {
         } catch (RuntimeException | Error e) {
             over = true;
             nodeServices.broken().accept(e);
+        }
+    }
+
+    private void publishNotices() {
+        Moment now = clock.now();
+        Instant time = Instant.now();
+        List<Notice> due = List.copyOf(untold);
+        untold.clear();
+        for (Notice notice : due) {
+            notices.publish(notice);
+            if (notice instanceof Notice.ProposalEnded ended) {
+                Optional.ofNullable(proposals.remove(ended.proposed()))
+                        .ifPresent(it -> it.complete(ended));
+            }
+        }
+        try {
+            failovers.update(now, time, due);
+        } catch (RuntimeException e) { // The record of a failover must not stop the failover.
+            log.error("a failover cannot be recorded; please report this fault", e);
+            failovers.forget();
         }
     }
 
@@ -334,7 +371,6 @@ public final class NodeLoop implements World {
 
     private void tick() {
         duplicateDetector.refresh();
-        moves.logArrivals();
         dispatch(new Event.Ticked());
     }
 
@@ -402,8 +438,8 @@ public final class NodeLoop implements World {
 
     @Override
     public void publish(Notice notice) {
-        if (notice instanceof Notice.ContactsHeard) {
-            nodeServices.watch().contacts(notice.sentence());
+        if (notice instanceof Notice.ContactsHeard heard) {
+            nodeServices.watch().contacts(heard.contacts());
         } else {
             untold.add(notice);
         }

@@ -7,6 +7,7 @@ import flip.agent.dump.StepRecorder;
 import flip.agent.hooks.HookContext;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.plugins.Plugins;
+import flip.agent.telemetry.EventJournal;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
  * @param keys of this server
  * @param validator takes the messages about validation; must not block
  * @param stepRecorder of the node
+ * @param journal keeps the failovers
  * @param broken gets the cause when an invariant is broken; does not return
  * @param agreed gets each cluster spec under which data may be held here
  */
@@ -42,6 +44,7 @@ public record NodeServices(
         KeyService keys,
         BiConsumer<ServerId, Message.Body> validator,
         StepRecorder stepRecorder,
+        EventJournal journal,
         Consumer<Throwable> broken,
         Consumer<ClusterSpec> agreed) {
     /** What checks and hooks need of one node. */

@@ -4,6 +4,7 @@ import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
+import flip.agent.telemetry.Events;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ResourceAgent;
@@ -62,7 +63,7 @@ public final class ScriptAdapter {
                                 run.limit(),
                                 run.verb() == Verb.DOWN,
                                 run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE),
-                        line -> log.info("{} says: {}", what, line))
+                        line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line))
                 .exceptionally(
                         fault ->
                                 new RunOutcome.Failed(

@@ -1,6 +1,8 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.api.ApiJson;
+import flip.agent.api.Failover;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.net.KeyRing;
 import flip.agent.net.OpenResult;
@@ -27,7 +29,9 @@ import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.placement.DocumentDraft;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -195,10 +199,12 @@ public final class WarmUpCluster {
     }
 
     /** One server, which carries out each call at once. */
-    private final class Player implements World {
+    private final class Player implements World, FailoverTracker.Listener {
         private final ServerId id;
         private Optional<PersistentState> persistentState = Optional.empty();
         private Optional<Node> node = Optional.empty();
+        private Optional<FailoverTracker> failovers = Optional.empty();
+        private final List<Notice> notices = new ArrayList<>();
 
         Player(ServerId id) {
             this.id = id;
@@ -216,11 +222,28 @@ public final class WarmUpCluster {
                                     random.split(),
                                     now,
                                     Rules.ALL));
+            failovers = node.map(it -> new FailoverTracker(id, it, 0, this));
             happens(new Event.Ticked());
         }
 
         void happens(Event event) {
-            next.add(() -> node.ifPresent(present -> present.step(now, event, this)));
+            next.add(() -> node.ifPresent(present -> step(present, event)));
+        }
+
+        private void step(Node present, Event event) {
+            present.step(now, event, this);
+            failovers.orElseThrow().update(now, Instant.EPOCH, notices);
+            notices.clear();
+        }
+
+        @Override
+        public void changed(Failover failover) {
+            String unused = ApiJson.writeLine(failover) + failover.summary() + failover.gapText();
+        }
+
+        @Override
+        public void stalled(Failover failover) {
+            changed(failover);
         }
 
         void check(Fitness fitness) {
@@ -300,7 +323,8 @@ public final class WarmUpCluster {
         @Override
         public void publish(Notice notice) {
             // For the log. The first text of each kind takes milliseconds.
-            String unused = NoticeLogger.sentence(notice);
+            String unused = NoticePublisher.sentence(notice);
+            notices.add(notice);
         }
 
         @Override

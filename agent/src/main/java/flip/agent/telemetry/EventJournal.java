@@ -47,6 +47,7 @@ public final class EventJournal implements AutoCloseable {
     private final List<Consumer<EventRecord>> listeners = new CopyOnWriteArrayList<>();
     private final Multiset<EventCode> burst = EnumMultiset.create(EventCode.class);
     private Instant burstStart = Instant.EPOCH;
+    private volatile long lastAbandonedId;
 
     /** Reads the files. */
     public EventJournal(Path dataDir) {
@@ -82,7 +83,19 @@ public final class EventJournal implements AutoCloseable {
 
     /** The latest failovers, oldest first. */
     public List<Failover> failovers() {
-        return failovers.after(failovers.lastId() - MAX_FAILOVERS).toList();
+        return failovers
+                .after(failovers.lastId() - MAX_FAILOVERS)
+                .map(it -> it.endedAt() == null && it.id() <= lastAbandonedId ? it.abandoned() : it)
+                .toList();
+    }
+
+    /**
+     * Notes that nobody follows the failovers so far any more, because a new node starts. Returns
+     * the last id.
+     */
+    public long abandonFailovers() {
+        lastAbandonedId = failovers.lastId();
+        return lastAbandonedId;
     }
 
     /** Adds a failover, or replaces the one with its id. */

@@ -3,6 +3,7 @@ package flip.agent.telemetry;
 import com.google.common.base.Ascii;
 import flip.agent.api.EventCode;
 import flip.agent.api.Severity;
+import flip.membership.Notice;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -40,6 +41,25 @@ public final class Events {
 
     public static Builder of(EventCode code) {
         return new Builder(code);
+    }
+
+    /** Publishes the end of a script, a hook, or a request to a driver. */
+    public static void scriptRan(Notice.ScriptRan run) {
+        of(run.failed() ? EventCode.SCRIPT_FAILED : EventCode.SCRIPT_RAN)
+                .with("system", run.system())
+                .with("datum", run.datum())
+                .with("verb", run.verb())
+                .with("took_ms", run.took().toMillis())
+                .with("reason", run.reason())
+                .publish("{}", run.sentence());
+    }
+
+    /** Publishes a line that a script or a hook has printed. */
+    public static void scriptSaid(String system, String datum, String script, String line) {
+        of(EventCode.SCRIPT_OUTPUT)
+                .with("system", system)
+                .with("datum", datum)
+                .publish("{} {}: {} says: {}", system, datum, script, line);
     }
 
     /** Event that is not published yet. */

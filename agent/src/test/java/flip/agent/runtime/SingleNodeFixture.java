@@ -18,6 +18,7 @@ import flip.agent.net.FreePort;
 import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptRunner;
+import flip.agent.telemetry.EventJournal;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
@@ -114,6 +115,7 @@ public final class SingleNodeFixture {
                         1, new DefaultThreadFactory("flip-node"), NioIoHandler.newFactory());
         try (StateFile file = StateFile.open(folder.resolve("data"));
                 ScriptRunner runner = new ScriptRunner(scripts);
+                EventJournal journal = new EventJournal(folder.resolve("data"));
                 DriverRegistry drivers =
                         new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
                 AddressWatch watch =
@@ -130,6 +132,7 @@ public final class SingleNodeFixture {
                             new ClusterKeys(settings, link),
                             (from, body) -> {},
                             stepRecorder,
+                            journal,
                             broken::add,
                             clusterSpec -> {
                                 agreed.add(clusterSpec);

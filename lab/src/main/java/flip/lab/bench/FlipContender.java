@@ -22,7 +22,7 @@ final class FlipContender implements Contender {
     static final String PROGRAM = "flip";
 
     private static final Pattern SUSPICION = Pattern.compile("is suspected:");
-    private static final Pattern ALARM = Pattern.compile("view \\d+:.* (down|out)\\b");
+    private static final Pattern ALARM = Pattern.compile("(is voted down|(?<!it )has left)$");
 
     private final Agents agents;
     private final Timings timings;

@@ -78,10 +78,11 @@ class HealthTest {
                     "flip2", order.get(0) + " is unfit for ip: " + REASONS.get(trouble));
             assertThat(fixture.ask("flip2", "explain", "ip", ClusterExtension.FIRST))
                     .contains(REASONS.get(trouble));
-            assertThat(fixture.ask(order.get(1), "events"))
+            assertThat(fixture.ask(order.get(1), "events", "--details"))
                     .containsSubsequence(
                             order.get(0) + " is unfit for ip: " + REASONS.get(trouble),
-                            "before to %1$s, because %1$s is unfit".formatted(order.get(0)),
+                            "from %1$s to %2$s, because %1$s is unfit"
+                                    .formatted(order.get(0), order.get(1)),
                             "alive of ip/192.168.0.1 took");
             web.mend(trouble, order.get(0));
             fixture.awaitStatus(
@@ -96,7 +97,7 @@ class HealthTest {
         fixture.assertNothingMovesFor(Duration.ofSeconds(3));
         fixture.awaitProblem("flip2", "flip is unfit");
         fixture.assertNeverOnTwoSince(begun);
-        assertThat(fixture.ask("flip", "events"))
+        assertThat(fixture.ask("flip", "events", "--details"))
                 .containsSubsequence("is held back for 5 s", "is held back for 10 s");
     }
 
@@ -123,13 +124,13 @@ class HealthTest {
         fixture.ask("flip1", "failback");
 
         fixture.awaitTable(ClusterExtension.ALL_UP);
-        assertThat(fixture.ask("flip", "events"))
+        assertThat(fixture.ask("flip", "events", "--details"))
                 .containsSubsequence(
                         "because flip1 is down",
                         "fence says: flip1",
                         "alive of ip/192.168.0.1",
                         "change says: 192.168.0.1 from flip1 to flip.");
-        assertThat(fixture.ask("flip1", "events", "--json"))
+        assertThat(fixture.ask("flip1", "events", "--details", "--json"))
                 .containsSubsequence(
                         "the agent starts",
                         "the agent starts",
@@ -147,7 +148,7 @@ class HealthTest {
 
         fixture.awaitProblem("flip2", "is not given to flip1, because it failed there");
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
-        assertThat(fixture.ask("flip1", "events"))
+        assertThat(fixture.ask("flip1", "events", "--details"))
                 .containsSubsequence(
                         "gone (exit code 1); it is started again",
                         "gone (exit code 1); another server");

@@ -169,7 +169,7 @@ class ImportTest {
         fixture.host("node1").namespace().ip("link", "set", "eth1", "down");
         awaitBothOn("node2");
 
-        assertThat(fixture.ask("node2", "events"))
+        assertThat(fixture.ask("node2", "events", "--details"))
                 .containsSubsequence(
                         "says: demoted",
                         "says: promoted",

@@ -141,7 +141,7 @@ class JobTest {
     }
 
     private void assertThatTheEventsTellEachFault() {
-        assertThat(fixture.ask("flip1", "events"))
+        assertThat(fixture.ask("flip1", "events", "--details"))
                 .containsSubsequence(
                         "the job ended by signal 9; it is started again",
                         "the agent starts",
@@ -150,12 +150,12 @@ class JobTest {
                         "no lease: too few voters reached",
                         "stop of ip/ip took",
                         "this process paused for");
-        assertThat(fixture.ask("flip", "events"))
+        assertThat(fixture.ask("flip", "events", "--details"))
                 .containsSubsequence(
                         "flip1 is suspected: no round trip",
-                        "before to flip1, because flip1 is down",
+                        "goes from flip1 to flip, because flip1 is down",
                         "start of ip/ip took",
-                        "before to flip, because flip1 came up",
+                        "goes from flip to flip1, because flip1 came up",
                         "stop of ip/ip took");
     }
 
@@ -204,12 +204,12 @@ class JobTest {
 
         fixture.awaitProblem("flip2", "is not given to flip1");
         fixture.awaitStatus("flip", status -> status.here("ip", "ip").equals("alive"));
-        assertThat(fixture.ask("flip1", "events"))
+        assertThat(fixture.ask("flip1", "events", "--details"))
                 .containsSubsequence(
                         "exit code 3, and last said: no database; it is started again",
                         "it is started again",
                         "another server is asked")
-                .containsOnlyOnce("before to flip1");
+                .containsOnlyOnce("goes from flip1 to flip");
         assertThat(fixture.host("flip1").namespace().processes())
                 .noneMatch(
                         pid ->

@@ -51,14 +51,14 @@ class UpgradeTest {
 
     private void restart(String server, Path version) {
         long asked = System.nanoTime();
-        int votes = votesOnLeaving(server);
+        int earlier = departures(server);
         Daemon before = fixture.agents().agent(server);
         before.signal(Daemon.TERM);
         assertThat(before.awaitEnd(TIMEOUT)).isTrue();
         fixture.agents().startAfter(server, "export FLIP_JAR=" + version);
         fixture.awaitAllUp();
 
-        assertThat(votesOnLeaving(server)).as("a handover, not a timeout").isGreaterThan(votes);
+        assertThat(departures(server)).as("a handover, not a timeout").isGreaterThan(earlier);
         for (Map.Entry<String, String> each : ALL_UP.entrySet()) {
             if (!each.getValue().equals(server)) {
                 assertThat(fixture.lab().timeline().since(asked))
@@ -67,9 +67,9 @@ class UpgradeTest {
         }
     }
 
-    /** Number of votes that the other servers have logged on a graceful stop of this one. */
-    private int votesOnLeaving(String server) {
-        Pattern leaves = Pattern.compile(server + " leaves, before incarnation");
+    /** Number of lines that the other servers have logged on a graceful stop of this one. */
+    private int departures(String server) {
+        Pattern leaves = Pattern.compile(server + " has left$");
         return fixture.lab().hosts().others(fixture.host(server)).stream()
                 .mapToInt(other -> fixture.agents().agent(other.name()).lines(leaves).size())
                 .sum();

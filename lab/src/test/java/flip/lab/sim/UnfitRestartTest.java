@@ -32,6 +32,6 @@ class UnfitRestartTest {
         List<String> lines = stage.lines();
         assertThat(lines.subList(before, lines.size()))
                 .anyMatch(line -> line.contains("a up"))
-                .noneMatch(line -> line.contains("belongs to a"));
+                .noneMatch(line -> line.matches(".* go(es)? (from .* )?to a\\b.*"));
     }
 }

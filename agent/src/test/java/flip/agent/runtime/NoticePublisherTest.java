@@ -6,7 +6,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.ServerId;
 import org.junit.jupiter.api.Test;
 
-class NoticeLoggerTest {
+class NoticePublisherTest {
     @Test
     void twoFilesOfOneVersionAreReportedWithBothServersAndTheKeysThatDiffer() {
         Notice notice =
@@ -17,7 +17,7 @@ class NoticeLoggerTest {
                         "{\"quorum\":2,\"version\":3}",
                         "{\"quorum\":1,\"version\":3}");
 
-        assertThat(NoticeLogger.sentence(notice))
+        assertThat(NoticePublisher.sentence(notice))
                 .isEqualTo(
                         "version 3 of the configuration differs between flip (here) and flip2 in"
                                 + " quorum: make them equal, or give the newer one a higher version");

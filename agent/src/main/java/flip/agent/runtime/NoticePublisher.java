@@ -2,69 +2,108 @@ package flip.agent.runtime;
 
 import static java.util.stream.Collectors.joining;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.base.Joiner;
 import com.google.common.collect.Maps;
+import flip.agent.api.EventCode;
 import flip.agent.config.ConfigDifferences;
+import flip.agent.telemetry.Events;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;
-import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Round;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a log line for each notice that an operator wants to see. */
-final class NoticeLogger {
-    private static final ImmutableMap<Class<?>, String> LOGGERS =
-            ImmutableMap.of(
-                    Notice.IncarnationStarted.class,
-                    "flip.incarnations",
-                    Notice.Voted.class,
-                    "flip.votes",
-                    Notice.Chosen.class,
-                    "flip.votes",
-                    Notice.FitnessAgreed.class,
-                    "flip.health",
-                    Notice.Revised.class,
-                    "flip.orders",
-                    Notice.Assigned.class,
-                    "flip.moves",
-                    Notice.ScriptRan.class,
-                    "flip.scripts");
+/** Publishes the notices of the node as events. Only on the event loop. */
+final class NoticePublisher {
+    private static final Logger log = LoggerFactory.getLogger(NoticePublisher.class);
 
-    private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> expected =
-            new HashMap<>();
     private String lastVote = "";
     private View lastView = View.NONE;
 
-    /** Names who waits for the end of a proposal. */
-    void expect(ConfigVersion proposed, CompletableFuture<Notice.ProposalEnded> ended) {
-        expected.values().removeIf(CompletableFuture::isDone);
-        expected.put(proposed, ended);
+    void publish(Notice notice) {
+        View before = lastView;
+        if (isRoutine(notice)) {
+            log.atDebug().log(() -> sentence(notice));
+        } else if (notice instanceof Notice.ScriptRan run) {
+            Events.scriptRan(run);
+        } else {
+            event(notice).publish("{}", sentence(notice));
+        }
+        // The first view may be an old one from the disk.
+        if (notice instanceof Notice.Installed installed && before.isFormed()) {
+            installed
+                    .view()
+                    .serverStates()
+                    .forEach((id, state) -> publishChange(before, id, state));
+        }
     }
 
-    void log(Notice notice) {
-        if (notice instanceof Notice.ProposalEnded ended) {
-            Optional.ofNullable(expected.remove(ended.proposed()))
-                    .ifPresent(it -> it.complete(ended));
-            return; // The operator is told, and the log has each revision that comes into force.
+    private static void publishChange(View before, ServerId id, ServerState after) {
+        if (after.state() == ServerState.State.UP && !before.isUp(id, after.incarnation())) {
+            Events.of(EventCode.SERVER_UP).with("server", id).publish("{} is up", id);
+        } else if (after.state() == ServerState.State.DOWN && before.isUp(id)) {
+            Events.of(EventCode.SERVER_DOWN).with("server", id).publish("{} is voted down", id);
+        } else if (after.state() == ServerState.State.OUT && before.isUp(id)) {
+            Events.of(EventCode.SERVER_LEFT).with("server", id).publish("{} has left", id);
         }
-        Logger log = LoggerFactory.getLogger(LOGGERS.getOrDefault(notice.getClass(), "flip.node"));
-        if (notice.isWarning()) {
-            log.warn("{}", sentence(notice));
-        } else if (isRoutine(notice)) {
-            log.debug("{}", sentence(notice));
-        } else {
-            log.info("{}", sentence(notice));
+    }
+
+    private static Events.Builder event(Notice notice) {
+        if (notice instanceof Notice.Told told) {
+            Events.Builder event = Events.of(EventCode.valueOf(told.code().name()));
+            told.fields().forEach(event::with);
+            return event;
         }
+        if (notice instanceof Notice.Assigned assigned) {
+            return Events.of(assigned.to().isEmpty() ? EventCode.UNASSIGNED : EventCode.ASSIGNED)
+                    .with("system", assigned.system())
+                    .with("group", assigned.groups().get(0))
+                    .with("count", assigned.groups().size())
+                    .with("from", Joiner.on(' ').join(assigned.from()))
+                    .with("to", Joiner.on(' ').join(assigned.to()));
+        }
+        if (notice instanceof Notice.Suspected suspected) {
+            return Events.of(EventCode.SERVER_SUSPECTED)
+                    .with("server", suspected.server())
+                    .with("silent_ms", suspected.silent().toMillis());
+        }
+        if (notice instanceof Notice.Voted voted) {
+            return Events.of(EventCode.VOTED)
+                    .with("vote", voted.vote() instanceof Vote.Agreed ? "yes" : "no")
+                    .with("round", voted.round().ballot());
+        }
+        if (notice instanceof Notice.Chosen chosen) {
+            return Events.of(EventCode.VIEW_CHOSEN)
+                    .with("epoch", chosen.view().epoch())
+                    .with("round", chosen.round().ballot());
+        }
+        if (notice instanceof Notice.Installed installed) {
+            return Events.of(EventCode.VIEW_INSTALLED).with("epoch", installed.view().epoch());
+        }
+        if (notice instanceof Notice.IncarnationStarted started) {
+            return Events.of(EventCode.INCARNATION_STARTED)
+                    .with("incarnation", started.incarnation());
+        }
+        if (notice instanceof Notice.ConfigDiffers differs) {
+            return Events.of(EventCode.CONFIG_DIFFERS)
+                    .with("server", differs.other())
+                    .with("version", differs.version());
+        }
+        if (notice instanceof Notice.Revised revised) {
+            return Events.of(
+                            revised.isPaused()
+                                    ? EventCode.CLUSTER_PAUSED
+                                    : EventCode.CONFIG_CHANGED)
+                    .with("revision", revised.revision());
+        }
+        throw new AssertionError("no event for " + notice);
     }
 
     /**
@@ -82,7 +121,7 @@ final class NoticeLogger {
             return "view "
                     + chosen.view().epoch()
                     + " is chosen: "
-                    + chosen.changes().stream().map(NoticeLogger::words).collect(joining(", "))
+                    + chosen.changes().stream().map(NoticePublisher::words).collect(joining(", "))
                     + in(chosen.round());
         }
         return notice.sentence();
@@ -188,7 +227,7 @@ final class NoticeLogger {
             return !chosen.changes().isEmpty()
                     && chosen.changes().stream().allMatch(it -> it instanceof Change.SetConditions);
         }
-        return notice instanceof Notice.Accepted;
+        return notice instanceof Notice.Accepted || notice instanceof Notice.ProposalEnded;
     }
 
     /** Of all votes on conditions, only one on a new "unfit" is worth a line. */

@@ -1,0 +1,145 @@
+package flip.agent.runtime;
+
+import flip.agent.api.Failover;
+import flip.agent.api.Failover.Cause;
+import flip.agent.api.Failover.Stage;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** The steps of one failover on the monotonic clock, and what follows from them. */
+final class FailoverTimeline {
+    /** A shorter wait is not worth advice. */
+    private static final Duration NOTABLE = Duration.ofMillis(500);
+
+    private record Mark(Moment at, String server, boolean estimated) {}
+
+    private final Map<Stage, Mark> marks = new EnumMap<>(Stage.class);
+    private final Moment agreed;
+
+    /**
+     * Time of day of the agreement. All others derive from it, so a clock that is set changes no
+     * gap.
+     */
+    private final Instant agreedAt;
+
+    FailoverTimeline(Moment agreed, Instant agreedAt) {
+        this.agreed = agreed;
+        this.agreedAt = agreedAt;
+        marks.put(Stage.AGREED, new Mark(agreed, "", false));
+    }
+
+    FailoverTimeline copy() {
+        FailoverTimeline copy = new FailoverTimeline(agreed, agreedAt);
+        copy.marks.clear();
+        copy.marks.putAll(marks);
+        return copy;
+    }
+
+    void mark(Stage stage, Moment at, ServerId server, boolean estimated) {
+        marks.put(stage, new Mark(at, server.value(), estimated));
+    }
+
+    /** Drops the time of the agreement, of which this server has learned late. */
+    void missedAgreement() {
+        marks.remove(Stage.AGREED);
+    }
+
+    boolean has(Stage stage) {
+        return marks.containsKey(stage);
+    }
+
+    /** The steps, oldest first. */
+    List<Failover.Step> steps() {
+        return marks.entrySet().stream()
+                .sorted(Comparator.comparing(it -> it.getValue().at()))
+                .map(it -> step(it.getKey(), it.getValue()))
+                .toList();
+    }
+
+    String startedAt() {
+        return time(start());
+    }
+
+    String endedAt() {
+        return time(at(Stage.ACQUIRED));
+    }
+
+    Duration gap() {
+        return at(Stage.ACQUIRED).since(start());
+    }
+
+    /** Returns whether the start or the end of the gap happened on another server. */
+    boolean isEstimated() {
+        return !start().equals(agreed) || !isMeasured(Stage.ACQUIRED);
+    }
+
+    /**
+     * Names the setting behind the longest wait of a failover that has ended; empty if there is
+     * none.
+     */
+    String advice(Cause cause, SystemSpec spec, Timing timing) {
+        Moment free = Moment.later(agreed, at(Stage.RELEASED));
+        Duration detection = agreed.since(start());
+        Duration release = free.since(agreed);
+        // The report of another server waits for the next ping.
+        Duration acquisition =
+                at(Stage.ACQUIRED)
+                        .since(free)
+                        .minus(
+                                isMeasured(Stage.ACQUIRED)
+                                        ? Duration.ZERO
+                                        : timing.gossipInterval());
+        if (cause == Cause.SERVER_DOWN && detection.compareTo(acquisition) >= 0) {
+            return detection.compareTo(timing.longestBinding().multipliedBy(2).plus(NOTABLE)) > 0
+                    ? "The servers agreed late. Look for a lost quorum, a pause, or a slow disk."
+                    : "Most of the gap is ping_timeout (%d ms) plus guard (%d ms). Shorter ones fail over sooner, but need a steady network."
+                            .formatted(timing.pingTimeout().toMillis(), timing.guard().toMillis());
+        }
+        if (release.compareTo(NOTABLE) > 0 && release.compareTo(acquisition) >= 0) {
+            return "Most of the gap was the release. A faster `down`, or a higher `parallel` for many data, shortens it.";
+        }
+        if (acquisition.compareTo(NOTABLE) > 0) {
+            return cause == Cause.SERVER_DOWN && spec.supervision().fence().isPresent()
+                    ? "Most of the gap was `fence` and `alive`. fence_timeout limits the wait for the fence."
+                    : "Most of the gap was the takeover. A faster `alive`, or a higher `parallel` for many data, shortens it.";
+        }
+        return switch (cause) {
+            case UNHEALTHY ->
+                    "The gap lacks the time until the fault was found. A health check finds it sooner with a lower `interval` or `fall`.";
+            case DATUM_FAILED ->
+                    "The gap lacks the tries on the former owner. Lower `retries` or `retry_delay` end them sooner.";
+            default -> "";
+        };
+    }
+
+    private boolean isMeasured(Stage stage) {
+        Mark mark = marks.get(stage);
+        return mark != null && !mark.estimated();
+    }
+
+    private Moment at(Stage stage) {
+        Mark mark = marks.get(stage);
+        return mark == null ? agreed : mark.at();
+    }
+
+    private Moment start() {
+        return marks.values().stream().map(Mark::at).reduce(agreed, Moment::earlier);
+    }
+
+    private Failover.Step step(Stage stage, Mark mark) {
+        return new Failover.Step(stage, time(mark.at()), mark.server(), mark.estimated());
+    }
+
+    private String time(Moment moment) {
+        return agreedAt.plus(moment.since(agreed)).truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+}

@@ -1,0 +1,480 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
+import flip.agent.api.Failover;
+import flip.agent.api.Failover.Cause;
+import flip.agent.api.Failover.Stage;
+import flip.membership.MemberStatus;
+import flip.membership.Notice;
+import flip.membership.protocol.Change;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.Timing;
+import flip.membership.protocol.View;
+import flip.systems.Node;
+import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Placement;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows each move of data until the new owner holds them. It only reads the node, and has no
+ * clock, thread or file.
+ *
+ * <p>A failover opens with {@link Notice.Assigned}: all groups of a system that move in the same
+ * way share one. If they get another target before they have arrived, the failover goes on, so that
+ * its gap is the whole outage.
+ *
+ * <p>No server sees everything. The new owner sees the end; the others hear of it with the next
+ * ping. A server that was not up meanwhile learns only the result, and reports no gap.
+ */
+final class FailoverTracker {
+    /**
+     * Time without an owner after which a failover is stalled. By then each server has told what it
+     * lacks.
+     */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Receiver of the failovers. */
+    interface Listener {
+        /** A failover has begun, has changed, or has ended. */
+        void changed(Failover failover);
+
+        /** The data of a failover are known to be on no server. */
+        void stalled(Failover failover);
+    }
+
+    private final ServerId self;
+    private final Node node;
+    private final Listener listener;
+
+    /** By system. No group is in two of them. */
+    private final ListMultimap<String, OpenFailover> open =
+            MultimapBuilder.treeKeys().arrayListValues().build();
+
+    private final Map<ServerId, Moment> suspectedAt = new HashMap<>();
+
+    /** When each server asked to leave, which it does right after its release. */
+    private final Map<ServerId, Moment> leftAt = new HashMap<>();
+
+    private Plan plan;
+    private Moment leaseUntil = Moment.NEVER;
+    private long lastId;
+
+    FailoverTracker(ServerId self, Node node, long lastId, Listener listener) {
+        this.self = self;
+        this.node = node;
+        this.lastId = lastId;
+        this.listener = listener;
+        this.plan = node.plan();
+    }
+
+    /** Takes the notices of the latest steps. {@code time} is the time of day at {@code now}. */
+    void update(Moment now, Instant time, List<Notice> notices) {
+        Plan before = plan;
+        plan = node.plan();
+        for (Notice notice : notices) {
+            if (notice instanceof Notice.Suspected suspected) {
+                suspectedAt.put(suspected.server(), now);
+            } else if (notice instanceof Notice.Voted voted
+                    && voted.change() instanceof Change.Out out) {
+                leftAt.putIfAbsent(out.server(), now);
+            } else if (notice instanceof Notice.Assigned assigned) {
+                assign(now, time, before, assigned);
+            }
+        }
+        leaseUntil = Moment.later(leaseUntil, node.leaseUntil());
+        if (plan != before) {
+            leftAt.clear();
+            open.values().forEach(it -> it.planChanged(now, time));
+        }
+        if (!open.isEmpty()) {
+            Map<ServerId, MemberStatus> members = node.members();
+            open.values().removeIf(it -> it.advance(now, members));
+        }
+    }
+
+    /** Drops the failovers that have not ended. */
+    void forget() {
+        open.clear();
+    }
+
+    private void assign(Moment now, Instant time, Plan before, Notice.Assigned assigned) {
+        String system = assigned.system();
+        PlacedGroup sample = plan.groups().get(new DataGroupName(system, assigned.groups().get(0)));
+        if (sample == null || sample.spec().kind() == SystemSpec.Kind.REPLICATE) {
+            return;
+        }
+        Cause cause = cause(before, sample, assigned);
+        Set<String> groups = new LinkedHashSet<>(assigned.groups());
+        for (OpenFailover earlier : List.copyOf(open.get(system))) {
+            Set<String> shared = Sets.intersection(earlier.groups, groups).immutableCopy();
+            if (shared.isEmpty()) {
+                continue;
+            }
+            OpenFailover part = earlier.split(shared);
+            if (part.to.isEmpty() || part.stalled || part.paused || cause.isFailure()) {
+                part.retarget(now, assigned.to());
+                groups.removeAll(shared);
+            } else {
+                // The data have probably arrived, and leave again before the report of that.
+                listener.changed(part.toRecord().abandoned());
+                open.remove(system, part);
+            }
+        }
+        if (!groups.isEmpty() && !assigned.from().isEmpty()) {
+            OpenFailover failover =
+                    new OpenFailover(
+                            sample.spec(),
+                            groups,
+                            assigned.from().get(0),
+                            cause,
+                            assigned.reason(),
+                            new FailoverTimeline(now, time));
+            failover.begin(now, before.view());
+            failover.retarget(now, assigned.to());
+            open.put(system, failover);
+        }
+    }
+
+    private Cause cause(Plan before, PlacedGroup placed, Notice.Assigned assigned) {
+        View view = plan.view();
+        for (ServerId from : assigned.from()) {
+            if (!view.isAvailable(from)) {
+                boolean isDown =
+                        view.stateOf(from)
+                                .filter(it -> it.state() == ServerState.State.DOWN)
+                                .isPresent();
+                return isDown ? Cause.SERVER_DOWN : Cause.SERVER_LEFT;
+            }
+            if (placed.group().blockingConstraint(from).isPresent()) {
+                return Cause.ORDER;
+            }
+            if (view.isExcluded(from, assigned.system(), placed.group().name())) {
+                return Cause.DATUM_FAILED;
+            }
+            Fitness fitness = view.fitness(from, assigned.system());
+            if (fitness == Fitness.UNFIT
+                    || fitness == Fitness.RISING
+                    || fitness == Fitness.AVOIDED) {
+                return Cause.UNHEALTHY;
+            }
+        }
+        if (!before.view().configVersion().equals(view.configVersion())) {
+            return Cause.ORDER;
+        }
+        boolean isBack =
+                assigned.to().stream()
+                        .anyMatch(
+                                to ->
+                                        Placement.obstacle(
+                                                        placed.spec(),
+                                                        before.view(),
+                                                        to,
+                                                        placed.group())
+                                                .isPresent());
+        return isBack ? Cause.FAILBACK : Cause.REBALANCE;
+    }
+
+    /** Failover that has not ended. */
+    private final class OpenFailover {
+        private final SystemSpec spec;
+        private final Set<String> groups;
+        private final ServerId from;
+        private final Cause cause;
+        private final String reason;
+        private FailoverTimeline timeline;
+
+        /** 0 until the listener is told. */
+        private long id;
+
+        private List<DatumName> data = List.of();
+        private List<ServerId> to = List.of();
+        private Moment waitsSince = Moment.NEVER;
+
+        /** Whether this server has been up all the time. */
+        private boolean witnessed;
+
+        /** Whether the move waits for {@code flip resume}. */
+        private boolean paused;
+
+        /** Advice for a failover that no setting could have made shorter; else empty. */
+        private String obstacle = "";
+
+        private boolean stalled;
+        private boolean changed;
+
+        // Numbers of the first data that are known to be done here, so that no step checks
+        // thousands.
+        private int releasedHere;
+        private int acquiredHere;
+
+        OpenFailover(
+                SystemSpec spec,
+                Set<String> groups,
+                ServerId from,
+                Cause cause,
+                String reason,
+                FailoverTimeline timeline) {
+            this.spec = spec;
+            this.groups = new LinkedHashSet<>(groups);
+            this.from = from;
+            this.cause = cause;
+            this.reason = reason;
+            this.timeline = timeline;
+            listData();
+        }
+
+        /** Marks the steps before the agreement. */
+        void begin(Moment now, View before) {
+            boolean isNextView = plan.epoch() == before.epoch() + 1;
+            witnessed = plan.view().isUp(self) && (isNextView || leaseUntil.isAfter(now));
+            if (!witnessed) {
+                timeline.missedAgreement();
+            }
+            if (cause == Cause.SERVER_DOWN) {
+                markSilence(now);
+            } else if (witnessed && !plan.view().isUp(from)) {
+                timeline.mark(Stage.RELEASED, leftAt.getOrDefault(from, now), from, true);
+            }
+        }
+
+        private void markSilence(Moment now) {
+            Timing timing = plan.timing();
+            MemberStatus member = node.members().get(from);
+            Moment heard;
+            if (from.equals(self) && !leaseUntil.equals(Moment.NEVER)) {
+                heard = Moment.earlier(now, leaseUntil).minus(timing.pingTimeout());
+                timeline.mark(Stage.LAST_HEARD, heard, from, true);
+            } else if (!witnessed || member == null || member.incarnation().identity() == 0) {
+                witnessed = false; // The silence may be older than this agent.
+                return;
+            } else if (member.suspected()) {
+                heard = now.minus(member.silent());
+                timeline.mark(Stage.LAST_HEARD, heard, from, false);
+                timeline.mark(Stage.SUSPECTED, suspectedAt.getOrDefault(from, now), from, false);
+            } else { // Only the voters have watched it, and they wait for so long.
+                heard = now.minus(timing.longestBinding());
+                timeline.mark(Stage.LAST_HEARD, heard, from, true);
+            }
+            if (spec.policy() == SystemSpec.NoQuorumPolicy.STOP) {
+                timeline.mark(
+                        Stage.RELEASED,
+                        Moment.earlier(now, heard.plus(timing.pingTimeout())),
+                        from,
+                        true);
+            }
+        }
+
+        /** Returns the failover of exactly these groups, which is a new one unless they are all. */
+        OpenFailover split(Set<String> some) {
+            if (some.size() == groups.size()) {
+                return this;
+            }
+            groups.removeAll(some);
+            listData();
+            OpenFailover part = new OpenFailover(spec, some, from, cause, reason, timeline.copy());
+            part.to = to;
+            part.witnessed = witnessed;
+            part.paused = paused;
+            part.stalled = stalled;
+            part.obstacle = obstacle;
+            open.put(spec.name(), part);
+            return part;
+        }
+
+        void retarget(Moment now, List<ServerId> target) {
+            to = target;
+            waitsSince = now;
+            acquiredHere = 0;
+            changed = true;
+            paused |= plan.revision().isPaused();
+            if (to.isEmpty()) {
+                obstacle = "No server could take over. Let one more server carry the system.";
+            }
+        }
+
+        void planChanged(Moment now, Instant time) {
+            witnessed &= plan.view().isUp(self);
+            groups.removeIf(it -> !plan.groups().containsKey(new DataGroupName(spec.name(), it)));
+            listData();
+            if (paused && !plan.revision().isPaused()) {
+                if (id == 0) {
+                    timeline = new FailoverTimeline(now, time); // The gap begins only now.
+                } else {
+                    obstacle = "The failover waited for `flip resume`.";
+                }
+                paused = false;
+                waitsSince = now;
+            }
+        }
+
+        /** Looks for progress, and tells the listener. Returns whether the failover is over. */
+        boolean advance(Moment now, Map<ServerId, MemberStatus> members) {
+            if (id == 0
+                    && !timeline.has(Stage.RELEASED)
+                    && plan.view().isAvailable(from)
+                    && cause != Cause.SERVER_DOWN
+                    && (paused || to.contains(from))) {
+                return to.contains(from); // In a pause, the former owner keeps the data.
+            }
+            if (groups.isEmpty() || (!witnessed && !to.isEmpty())) {
+                listener.changed(toRecord().abandoned());
+                return true;
+            }
+            if (plan.view().isUp(from)
+                    && cause != Cause.SERVER_DOWN
+                    && !timeline.has(Stage.RELEASED)
+                    && isReleased(members.get(from))) {
+                timeline.mark(Stage.RELEASED, now, from, !from.equals(self));
+                waitsSince = now;
+            }
+            if (!paused && !to.isEmpty() && isAcquired(now, members.get(to.get(0)))) {
+                timeline.mark(Stage.ACQUIRED, now, to.get(0), !to.contains(self));
+                listener.changed(toRecord());
+                return true;
+            }
+            if (!stalled && isStalled(now, members)) {
+                stalled = true;
+                listener.stalled(toRecord());
+            } else if (changed) {
+                listener.changed(toRecord());
+            }
+            changed = false;
+            return false;
+        }
+
+        private boolean isReleased(@Nullable MemberStatus owner) {
+            if (from.equals(self)) {
+                releasedHere = skip(releasedHere, HoldingState.DOWN);
+                return releasedHere == data.size();
+            }
+            return owner != null
+                    && (owner.settled() >= plan.epoch()
+                            || placedGroups()
+                                    .allMatch(
+                                            it ->
+                                                    owner.releaseProgress()
+                                                            .hasReleased(
+                                                                    plan.epoch(),
+                                                                    plan.indexOf(it))));
+        }
+
+        private boolean isAcquired(Moment now, @Nullable MemberStatus owner) {
+            if (to.contains(self)) {
+                acquiredHere = skip(acquiredHere, HoldingState.ALIVE);
+                return acquiredHere == data.size();
+            }
+            if (owner == null
+                    || Math.max(owner.settled(), owner.releaseProgress().epoch()) != plan.epoch()) {
+                return false;
+            }
+            if (!owner.problems().contains(Header.Problem.DATA_MISSING)) {
+                return true;
+            }
+            // It may lack only other data. Its list of those tells, if that is complete.
+            OverdueGroups overdue = owner.overdueGroups();
+            return now.minus(owner.silent()).isAfter(waitsSince.plus(STALL_TIMEOUT))
+                    && overdue.configVersion() == plan.view().configVersion().version()
+                    && !overdue.indexes().isEmpty()
+                    && overdue.indexes().size() < OverdueGroups.MAX_GROUPS
+                    && !isOverdue(owner);
+        }
+
+        private boolean isStalled(Moment now, Map<ServerId, MemberStatus> members) {
+            if (to.isEmpty()) {
+                return true;
+            }
+            boolean isFree = timeline.has(Stage.RELEASED) || !plan.view().isUp(from);
+            return isFree
+                    && now.isAfter(waitsSince.plus(STALL_TIMEOUT))
+                    && (paused || to.contains(self) || isOverdue(members.get(to.get(0))));
+        }
+
+        private boolean isOverdue(@Nullable MemberStatus owner) {
+            if (owner == null
+                    || owner.overdueGroups().configVersion()
+                            != plan.view().configVersion().version()) {
+                return false;
+            }
+            List<DataGroupName> all = plan.groups().keySet().asList();
+            return owner.overdueGroups().indexes().stream()
+                    .filter(index -> index >= 0 && index < all.size())
+                    .map(all::get)
+                    .anyMatch(it -> it.system().equals(spec.name()) && groups.contains(it.group()));
+        }
+
+        /** Index of the first datum from {@code start} on that has another state here. */
+        private int skip(int start, HoldingState state) {
+            int index = start;
+            while (index < data.size() && node.stateOf(data.get(index)) == state) {
+                index++;
+            }
+            return index;
+        }
+
+        private Stream<PlacedGroup> placedGroups() {
+            return groups.stream()
+                    .flatMap(
+                            it ->
+                                    Stream.ofNullable(
+                                            plan.groups().get(new DataGroupName(spec.name(), it))));
+        }
+
+        private void listData() {
+            List<DatumName> listed =
+                    placedGroups()
+                            .flatMap(it -> it.group().data().stream())
+                            .map(it -> new DatumName(spec.name(), it.id()))
+                            .toList();
+            if (!listed.isEmpty() && !listed.equals(data)) {
+                data = listed;
+                releasedHere = 0;
+                acquiredHere = 0;
+                changed = true;
+            }
+        }
+
+        Failover toRecord() {
+            if (id == 0) {
+                id = ++lastId;
+            }
+            boolean ended = timeline.has(Stage.ACQUIRED);
+            return new Failover(
+                    id,
+                    spec.name(),
+                    data.stream().limit(Failover.MAX_DATA).map(DatumName::datum).toList(),
+                    data.size(),
+                    List.of(from.value()),
+                    to.stream().map(ServerId::value).toList(),
+                    cause,
+                    reason,
+                    timeline.startedAt(),
+                    ended ? timeline.endedAt() : null,
+                    ended ? Long.valueOf(timeline.gap().toMillis()) : null,
+                    timeline.isEstimated() || cause == Cause.SERVER_LEFT,
+                    timeline.steps(),
+                    ended && obstacle.isEmpty()
+                            ? timeline.advice(cause, spec, plan.timing())
+                            : obstacle);
+        }
+    }
+}
