@@ -82,7 +82,7 @@ class FitnessTest {
                 .extracting(Notice::sentence)
                 .contains(
                         "c is unfit for ip: the reason; it keeps its data while no other server is known to be fit")
-                .anyMatch(it -> it.endsWith("from a to b, because a is unfit"));
+                .anyMatch(it -> it.endsWith("from a to c, because a is unfit"));
     }
 
     @Test

@@ -88,6 +88,7 @@ public final class Commands implements Runnable {
                 new ImportCommand(),
                 new StatusCommand(),
                 new EventsCommand(),
+                new WhyCommand(),
                 new PlanCommand());
         // Monitoring asks for the status again and again, and each command takes time to set up.
         if (arguments.length == 0 || !List.of("status", "release").contains(arguments[0])) {

@@ -1,17 +1,17 @@
 package flip.agent.cli;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
+import com.google.common.base.Ascii;
+import com.google.common.collect.Range;
+import flip.agent.api.ApiJson;
 import flip.agent.api.EventRecord;
+import flip.agent.api.Failover;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.Durations;
-import flip.agent.config.json.Json;
-import flip.agent.config.json.SourcePosition;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
+import java.time.ZonedDateTime;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,11 +24,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "events",
         description = {
-            "Shows what happened, in order: health, votes, moves and scripts.",
+            "Shows what happened, in order: each failover with its cause and its gap, health, orders and failures.",
             "The agent of this host is asked. It remembers some thousand events, also after a restart. While it does not run, read the file `events` in its data_dir."
         },
         exitCodeList = {"0:The events are shown.", "3:No agent answers."},
-        footer = {"  flip events --since 1h", "  flip events --follow --json"})
+        footer = {
+            "  flip events --since 1h",
+            "  flip events --since 03:00 --until 03:30 --details",
+            "  flip events --datum 10.0.0.50",
+            "  flip events --follow --json"
+        })
 final class EventsCommand implements Callable<Integer> {
     private static final long FOLLOW_PERIOD_MS = 250;
 
@@ -41,9 +46,19 @@ final class EventsCommand implements Callable<Integer> {
 
     @Option(
             names = "--since",
-            paramLabel = "DURATION",
-            description = "Leave out what is older, as in 10min, 1h or 2d.")
+            paramLabel = "TIME",
+            description = "Leave out what is older: 10min, 2d, 03:15, or '2026-12-25 03:15'.")
     private Optional<String> since = Optional.empty();
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Leave out what is newer.")
+    private Optional<String> until = Optional.empty();
+
+    @Option(
+            names = "--details",
+            description = "Also show votes, views, scripts, and the code of each event.")
+    private boolean details;
+
+    @Mixin private EventFilter filter = new EventFilter();
 
     @Option(names = "--json", description = "Print each event as a line of JSON.")
     private boolean json;
@@ -51,16 +66,22 @@ final class EventsCommand implements Callable<Integer> {
     @Mixin private AdminClient client = new AdminClient();
 
     private long lastId;
+    private boolean printed;
 
     @Override
     public Integer call() throws CliException, InterruptedException {
-        Instant from = from();
-        printNew(from);
+        Range<Instant> period = period();
+        printNew(period);
+        if (!printed && !follow && !json) {
+            spec.commandLine()
+                    .getErr()
+                    .println("flip: no event matches" + (details ? "" : "; --details shows more"));
+        }
         boolean answered = true;
         while (follow && !spec.commandLine().getOut().checkError()) {
             Thread.sleep(FOLLOW_PERIOD_MS);
             try {
-                printNew(from);
+                printNew(period);
                 answered = true;
             } catch (CliException e) {
                 if (answered) { // Once. The agent may be restarting.
@@ -72,47 +93,56 @@ final class EventsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Instant from() throws CliException {
-        if (since.isEmpty()) {
-            return Instant.MIN;
+    private Range<Instant> period() throws CliException {
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+        ZonedDateTime dayStart = now.minusDays(1);
+        Instant from = Instant.MIN;
+        if (since.isPresent()) {
+            dayStart = TimeText.parse("--since", since.get(), now, dayStart);
+            from = dayStart.toInstant();
         }
-        return Instant.now()
-                .minus(
-                        Durations.of(new Json.TextNode(SourcePosition.WHOLE, since.get()))
-                                .orElseThrow(
-                                        () ->
-                                                new CliException(
-                                                        ExitCode.USAGE,
-                                                        "--since needs a duration of at most 30 days, such as 10min or 1h, not "
-                                                                + since.get())));
+        if (until.isEmpty()) {
+            return Range.atLeast(from);
+        }
+        if (follow) {
+            throw new CliException(ExitCode.USAGE, "give either --follow or --until");
+        }
+        Instant to = TimeText.parse("--until", until.get(), now, dayStart).toInstant();
+        if (to.isBefore(from)) {
+            throw new CliException(ExitCode.USAGE, "--until is before --since: swap them");
+        }
+        return Range.closed(from, to);
     }
 
-    private void printNew(Instant from) throws CliException {
-        Gson gson = new GsonBuilder().disableHtmlEscaping().create();
-        DateTimeFormatter format =
-                DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS")
-                        .withZone(ZoneId.systemDefault());
-        EventRecord[] events;
-        do {
-            events =
+    private void printNew(Range<Instant> period) throws CliException {
+        while (true) {
+            EventRecord[] events =
                     client.get("/v1/events?after=" + lastId)
-                            .as(text -> gson.fromJson(text, EventRecord[].class));
+                            .as(text -> ApiJson.read(text, EventRecord[].class));
+            if (events.length == 0) {
+                return;
+            }
+            List<Failover> failovers = filter.hasDatum() ? WhyCommand.failovers(client) : List.of();
             for (EventRecord event : events) {
                 lastId = event.id();
-                Instant time = Instant.parse(event.time());
-                if (time.isAfter(from)) {
+                if ((details || !event.code().isDetail())
+                        && period.contains(Instant.parse(event.time()))
+                        && filter.matches(event, failovers)) {
                     spec.commandLine()
                             .getOut()
-                            .println(
-                                    json
-                                            ? gson.toJson(event)
-                                            : "%s  %-7s  %s"
-                                                    .formatted(
-                                                            format.format(time),
-                                                            event.code().label(),
-                                                            event.message()));
+                            .println(json ? ApiJson.writeLine(event) : line(event));
+                    printed = true;
                 }
             }
-        } while (events.length > 0);
+        }
+    }
+
+    private String line(EventRecord event) {
+        return "%s  %-7s  %s%s"
+                .formatted(
+                        TimeText.format(event.time()),
+                        Ascii.toLowerCase(event.severity().name()),
+                        details ? "%-20s  ".formatted(event.code().label()) : "",
+                        event.message());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
+import flip.agent.api.Failover;
 import flip.agent.api.Subscription;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,6 +131,36 @@ class EventJournalTest {
                     .hasSize(EventJournal.MAX_BURST + 3)
                     .startsWith("history")
                     .endsWith("more script_ran events follow, but only in the log", "later");
+        }
+    }
+
+    @Test
+    void aFailoverThatWasOpenAtARestartHasNoGapAndIsOver() {
+        Failover open =
+                new Failover(
+                        7,
+                        "ip",
+                        List.of("x"),
+                        1,
+                        List.of("a"),
+                        List.of("b"),
+                        Failover.Cause.ORDER,
+                        "a is drained",
+                        "2026-01-01T00:00:00Z",
+                        null,
+                        null,
+                        true,
+                        List.of(),
+                        "");
+        try (EventJournal first = new EventJournal(folder)) {
+            first.put(open);
+            first.put(open);
+            assertThat(first.failovers()).containsExactly(open);
+        }
+
+        try (EventJournal second = new EventJournal(folder)) {
+            assertThat(second.abandonFailovers()).isEqualTo(7);
+            assertThat(second.failovers()).containsExactly(open.abandoned());
         }
     }
 

@@ -1,0 +1,74 @@
+package flip.agent.cli;
+
+import com.google.common.base.Splitter;
+import flip.agent.api.EventRecord;
+import flip.agent.api.Failover;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Options that select events and failovers by their subject. */
+final class EventFilter {
+    @Option(names = "--server", paramLabel = "SERVER", description = "Only what names this server.")
+    private Optional<String> server = Optional.empty();
+
+    @Option(names = "--system", paramLabel = "SYSTEM", description = "Only what names this system.")
+    private Optional<String> system = Optional.empty();
+
+    @Option(
+            names = "--datum",
+            paramLabel = "DATUM",
+            description = "Only what names this address or job.")
+    private Optional<String> datum = Optional.empty();
+
+    boolean hasDatum() {
+        return datum.isPresent();
+    }
+
+    boolean matches(Failover failover) {
+        boolean isCutShort = failover.count() > failover.data().size();
+        return matchesServer(Stream.concat(failover.from().stream(), failover.to().stream()))
+                && system.map(failover.system()::equals).orElse(true)
+                && (isCutShort || matchesDatum(failover.system(), failover.data().stream()));
+    }
+
+    /**
+     * The event of a failover names only its first datum, so the failover decides if it is given.
+     */
+    boolean matches(EventRecord event, List<Failover> failovers) {
+        Map<String, String> fields = event.fields();
+        for (Failover failover : failovers) {
+            if (Long.toString(failover.id()).equals(fields.get("failover"))) {
+                return matches(failover);
+            }
+        }
+        String ofSystem = fields.getOrDefault("system", "");
+        return matchesServer(
+                        values(fields, "server", "from", "to", "by")
+                                .flatMap(Splitter.on(' ')::splitToStream))
+                && system.map(ofSystem::equals).orElse(true)
+                && matchesDatum(ofSystem, values(fields, "datum", "group"));
+    }
+
+    private boolean matchesServer(Stream<String> servers) {
+        return server.isEmpty() || servers.anyMatch(server.get()::equals);
+    }
+
+    /** The option may have the system in front, and may lack the prefix length. */
+    private boolean matchesDatum(String ofSystem, Stream<String> data) {
+        return datum.isEmpty()
+                || data.flatMap(
+                                id ->
+                                        Stream.of(
+                                                id,
+                                                id.replaceFirst("/\\d+$", ""),
+                                                ofSystem + "/" + id))
+                        .anyMatch(datum.get()::equals);
+    }
+
+    private static Stream<String> values(Map<String, String> fields, String... names) {
+        return Stream.of(names).flatMap(name -> Stream.ofNullable(fields.get(name)));
+    }
+}

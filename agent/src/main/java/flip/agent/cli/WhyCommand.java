@@ -1,0 +1,146 @@
+package flip.agent.cli;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import flip.agent.api.ApiJson;
+import flip.agent.api.Failover;
+import flip.agent.cli.common.AdminClient;
+import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.Terminal;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows a failover as a time line. */
+@Command(
+        name = "why",
+        description = {
+            "Shows the last failover as a time line, and what would have made it shorter.",
+            "The new owner knows the times best. Planned moves count, too."
+        },
+        exitCodeList = {
+            "0:A failover is shown.",
+            "1:The agent remembers none.",
+            "3:No agent answers."
+        },
+        footer = {"  flip why", "  flip why --datum 10.0.0.50"})
+final class WhyCommand implements Callable<Integer> {
+    private static final int COLUMNS = 80;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--id",
+            paramLabel = "NUMBER",
+            description = "Show this failover. Each server has its own numbers.")
+    private Optional<Long> id = Optional.empty();
+
+    @Mixin private EventFilter filter = new EventFilter();
+
+    @Option(names = "--json", description = "Print the failover as JSON.")
+    private boolean json;
+
+    @Mixin private AdminClient client = new AdminClient();
+
+    static List<Failover> failovers(AdminClient client) throws CliException {
+        return List.of(
+                client.get("/v1/failovers")
+                        .<Failover[]>as(text -> ApiJson.read(text, Failover[].class)));
+    }
+
+    @Override
+    public Integer call() throws CliException {
+        List<Failover> all = failovers(client);
+        List<Failover> matching =
+                all.stream()
+                        .filter(it -> filter.matches(it) && id.orElse(it.id()) == it.id())
+                        .toList();
+        if (matching.isEmpty()) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    all.isEmpty()
+                            ? "this agent has seen no failover yet"
+                            : "no failover matches; this agent remembers the numbers %d to %d"
+                                    .formatted(all.get(0).id(), Iterables.getLast(all).id()));
+        }
+        Failover last = Iterables.getLast(matching);
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(ApiJson.write(last));
+            return 0;
+        }
+        List<String> lines = story(last);
+        // The failback often hides the failure that the reader looks for.
+        Streams.findLast(matching.stream().filter(it -> it.cause().isFailure()))
+                .filter(it -> it.id() != last.id())
+                .ifPresent(
+                        it ->
+                                lines.add(
+                                        "The last failure (%s): flip why --id %d"
+                                                .formatted(it.reason(), it.id())));
+        lines.forEach(line -> out.println(Terminal.wrapped(line, COLUMNS)));
+        return 0;
+    }
+
+    private static List<String> story(Failover failover) {
+        List<String> lines = new ArrayList<>();
+        lines.add("Failover " + failover.id() + ": " + failover.summary() + ".");
+        lines.add("Result: " + failover.gapText() + ".");
+        if (!failover.steps().isEmpty()) {
+            lines.add("");
+            failover.steps().forEach(step -> lines.add(line(failover, step)));
+            lines.add("");
+        }
+        if (failover.steps().stream().anyMatch(Failover.Step::estimated)) {
+            lines.add("~ marks an estimate: from the lease, or from when a report came in.");
+        }
+        boolean isMeasured =
+                failover.steps().stream()
+                        .anyMatch(it -> it.step() == Failover.Stage.ACQUIRED && !it.estimated());
+        if (failover.endedAt() == null) {
+            lines.add("`flip status` tells what the data wait for.");
+        } else if (!isMeasured && !failover.to().isEmpty()) {
+            lines.add(
+                    "The new owner may know more: run `flip why` on " + failover.to().get(0) + ".");
+        }
+        if (!failover.advice().isEmpty()) {
+            lines.add(failover.advice());
+        }
+        return lines;
+    }
+
+    private static String line(Failover failover, Failover.Step step) {
+        Duration offset =
+                Duration.between(Instant.parse(failover.startedAt()), Instant.parse(step.time()));
+        String what =
+                switch (step.step()) {
+                    case LAST_HEARD -> step.server() + " was last heard";
+                    case SUSPECTED -> step.server() + " was suspected";
+                    case AGREED -> "a quorum agreed";
+                    case RELEASED ->
+                            step.server()
+                                    + (failover.cause() == Failover.Cause.SERVER_DOWN
+                                            ? " had to release"
+                                            : " released");
+                    case ACQUIRED -> step.server() + " acquired";
+                };
+        return String.format(
+                Locale.ROOT,
+                "%s %s %+9.3f s  %s",
+                step.estimated() ? "~" : " ",
+                TimeText.format(step.time()),
+                offset.toMillis() / 1000.0,
+                what);
+    }
+}

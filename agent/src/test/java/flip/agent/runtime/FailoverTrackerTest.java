@@ -1,0 +1,156 @@
+package flip.agent.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.agent.api.Failover;
+import flip.agent.api.Failover.Cause;
+import flip.agent.api.Failover.Stage;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Moment;
+import flip.systems.Event;
+import flip.systems.catalog.Constraint;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FailoverTrackerTest {
+    private static final long PING_MS = 200;
+
+    private final TrackedCluster cluster = new TrackedCluster(1);
+    private final TrackedCluster.Server owner = cluster.server("a");
+    private final TrackedCluster.Server standby = cluster.server("b");
+    private final TrackedCluster.Server arbiter = cluster.server("c");
+
+    @Test
+    void theGapAfterACutIsNeverTooShort() {
+        Moment cut = cutOffOwner();
+
+        long outage = standby.acquiredAt.since(cut).toMillis();
+        assertThat(standby.only().gapMs()).isBetween(outage, outage + PING_MS);
+        assertThat(arbiter.only().gapMs()).isBetween(outage, outage + 2 * PING_MS);
+        assertThat(standby.only().cause()).isEqualTo(Cause.SERVER_DOWN);
+        assertThat(standby.only().steps())
+                .extracting(Failover.Step::step)
+                .containsExactlyInAnyOrder(Stage.values());
+        assertThat(standby.only().advice()).contains("ping_timeout (1000 ms)");
+        assertThat(arbiter.stalls).isEmpty();
+    }
+
+    @Test
+    void anOwnerThatWasCutOffClaimsNoGap() {
+        cutOffOwner();
+
+        owner.isCutOff = false;
+        cluster.runFor(20);
+
+        assertThat(owner.failovers.values())
+                .extracting(Failover::cause)
+                .containsExactly(Cause.SERVER_DOWN, Cause.FAILBACK);
+        assertThat(owner.failovers.firstEntry().getValue().gapMs()).isNull();
+        assertThat(owner.failovers.lastEntry().getValue().gapMs()).isBetween(55L, 70L);
+    }
+
+    @Test
+    void aSlowReleaseIsPartOfTheGapButNoStall() {
+        owner.downTime = Duration.ofSeconds(8);
+
+        cluster.order(Constraint.Kind.DRAIN, "a");
+
+        for (TrackedCluster.Server server : List.of(owner, standby, arbiter)) {
+            assertThat(server.only().cause()).isEqualTo(Cause.ORDER);
+            assertThat(server.only().gapMs()).isBetween(8025L, 8040 + PING_MS);
+            assertThat(server.only().estimated()).isEqualTo(server != standby);
+            assertThat(server.only().advice()).contains("`down`");
+            assertThat(server.stalls).isEmpty();
+        }
+    }
+
+    @Test
+    void aSlowTakeoverStallsOnceAndThenEnds() {
+        standby.aliveTime = Duration.ofSeconds(7);
+
+        cutOffOwner();
+
+        for (TrackedCluster.Server server : List.of(standby, arbiter)) {
+            assertThat(server.stalls).hasSize(1);
+            assertThat(server.only().gapMs()).isBetween(8250L, 9000L);
+            assertThat(server.only().advice()).contains("`alive`");
+        }
+    }
+
+    @Test
+    void theTimeOnNobodyBelongsToOneFailover() {
+        cluster.order(Constraint.Kind.DRAIN, "b");
+        cutOffOwner();
+        assertThat(arbiter.only().endedAt()).isNull();
+        assertThat(arbiter.stalls).hasSize(1);
+
+        cluster.undo(Constraint.Kind.DRAIN);
+
+        assertThat(arbiter.only().summary()).isEqualTo("s/d0 moved from a to b, because a is down");
+        assertThat(arbiter.only().gapMs()).isBetween(10_000L, 11_000L);
+    }
+
+    @Test
+    void aMoveInAPauseBeginsWithTheResume() {
+        cluster.order(Constraint.Kind.PAUSE, "");
+        owner.step(new Event.Checked("s", Fitness.UNFIT, "no carrier"));
+        cluster.runFor(10);
+        assertThat(standby.failovers).isEmpty();
+
+        cluster.undo(Constraint.Kind.PAUSE);
+
+        assertThat(standby.only().gapMs()).isBetween(55L, 70L);
+    }
+
+    @Test
+    void aCrashInAPauseCountsUntilTheResume() {
+        cluster.order(Constraint.Kind.PAUSE, "");
+        cutOffOwner();
+
+        cluster.undo(Constraint.Kind.PAUSE);
+
+        assertThat(arbiter.only().gapMs()).isBetween(10_000L, 12_000L);
+        assertThat(arbiter.only().advice()).contains("flip resume");
+    }
+
+    @Test
+    void aFailedCheckIsTheCause() {
+        owner.step(new Event.Checked("s", Fitness.UNFIT, "no carrier"));
+        cluster.runFor(10);
+
+        assertThat(owner.only().cause()).isEqualTo(Cause.UNHEALTHY);
+    }
+
+    @Test
+    void aGracefulStopLeavesNothingOpen() {
+        owner.step(new Event.Leave());
+        cluster.runFor(10);
+
+        assertThat(standby.only().cause()).isEqualTo(Cause.SERVER_LEFT);
+        assertThat(standby.only().gapMs()).isBetween(30L, 70L);
+        assertThat(owner.failovers.values()).noneMatch(it -> it.endedAt() == null);
+    }
+
+    @Test
+    void thousandsOfDataShareOneBoundedRecord() {
+        TrackedCluster large = new TrackedCluster(5000);
+
+        large.order(Constraint.Kind.DRAIN, "a");
+
+        Failover failover = large.server("b").only();
+        assertThat(failover.count()).isEqualTo(2500);
+        assertThat(failover.data()).hasSize(Failover.MAX_DATA);
+        assertThat(failover.endedAt())
+                .isEqualTo(
+                        Instant.EPOCH.plusNanos(large.server("b").acquiredAt.nanos()).toString());
+    }
+
+    private Moment cutOffOwner() {
+        Moment cut = cluster.now();
+        owner.isCutOff = true;
+        cluster.runFor(10);
+        return cut;
+    }
+}

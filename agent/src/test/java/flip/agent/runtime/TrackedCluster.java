@@ -1,0 +1,220 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.Iterables;
+import flip.agent.api.Failover;
+import flip.agent.config.AgreedSpecReader;
+import flip.membership.Notice;
+import flip.membership.Rules;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.Event;
+import flip.systems.LastWillMessages;
+import flip.systems.Node;
+import flip.systems.NodeExit;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.World;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Verb;
+import flip.systems.placement.DocumentDraft;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/**
+ * Real nodes with their trackers, in virtual time. The server a is preferred to b, and c is an
+ * arbiter.
+ */
+final class TrackedCluster {
+    static final Duration SCRIPT_TIME = Duration.ofMillis(30);
+
+    private static final String CONFIGURATION =
+            """
+    {
+      "gossip_interval": 200, "ping_timeout": 1000, "guard": 250,
+      "servers": {
+        "a": {"priority": 1, "ip": "127.0.0.1", "port": 1, "systems": ["s"]},
+        "b": {"priority": 2, "ip": "127.0.0.1", "port": 2, "systems": ["s"]},
+        "c": {"ip": "127.0.0.1", "port": 3}
+      },
+      "cluster": {"system": {"s": {
+        "alive": "alive", "down": "down", "type": "shard", "no_quorum_policy": "stop",
+        "parallel": 64, "data": DATA
+      }}}
+    }
+    """;
+
+    private final TreeMap<Moment, List<Runnable>> tasks = new TreeMap<>();
+    private final Map<String, Server> servers = new TreeMap<>();
+    private final ClusterSpecReader reader = new AgreedSpecReader(new ServerId("c"));
+    private ClusterSpec document;
+    private Moment now = new Moment(0);
+
+    /** Forms the cluster, and forgets the moves of that. */
+    TrackedCluster(int data) {
+        String ids = IntStream.range(0, data).mapToObj(it -> "\"d" + it + "\"").toList().toString();
+        document = DocumentDraft.first(reader.read(CONFIGURATION.replace("DATA", ids)));
+        List.of("a", "b", "c").forEach(id -> servers.put(id, new Server(new ServerId(id))));
+        runFor(20);
+        servers.values().forEach(it -> it.failovers.clear());
+    }
+
+    Server server(String id) {
+        return Objects.requireNonNull(servers.get(id));
+    }
+
+    Moment now() {
+        return now;
+    }
+
+    void order(Constraint.Kind kind, String server) {
+        change(
+                draft ->
+                        draft.add(
+                                new Constraint(
+                                        kind,
+                                        server,
+                                        "",
+                                        "",
+                                        new Constraint.Metadata("test", 1, 0, ""))));
+    }
+
+    void undo(Constraint.Kind kind) {
+        change(draft -> draft.removeIf(it -> it.kind() == kind));
+    }
+
+    /** Lets ten seconds pass after the proposal. */
+    private void change(UnaryOperator<DocumentDraft> edit) {
+        View view = server("c").node.view();
+        document = edit.apply(new DocumentDraft(document, view)).build("test", "a change");
+        server("c")
+                .step(
+                        new Event.Propose(
+                                view.configVersion().version(), document.configuration().text()));
+        runFor(10);
+    }
+
+    void runFor(int seconds) {
+        Moment end = now.plus(Duration.ofSeconds(seconds));
+        while (now.isBefore(end)) {
+            now = now.plus(Duration.ofMillis(1));
+            while (!tasks.isEmpty() && !tasks.firstKey().isAfter(now)) {
+                tasks.pollFirstEntry().getValue().forEach(Runnable::run);
+            }
+            for (Server server : servers.values()) {
+                if (!server.node.wakeAt().isAfter(now)) {
+                    server.step(new Event.Ticked());
+                }
+            }
+        }
+    }
+
+    private void after(Duration delay, Runnable task) {
+        tasks.computeIfAbsent(now.plus(delay), at -> new ArrayList<>()).add(task);
+    }
+
+    final class Server implements World, FailoverTracker.Listener {
+        final TreeMap<Long, Failover> failovers = new TreeMap<>();
+        final List<Failover> stalls = new ArrayList<>();
+        boolean isCutOff;
+        Duration aliveTime = SCRIPT_TIME;
+        Duration downTime = SCRIPT_TIME;
+        Moment acquiredAt = Moment.NEVER;
+
+        private final Node node;
+        private final FailoverTracker tracker;
+        private final List<Notice> notices = new ArrayList<>();
+
+        private Server(ServerId id) {
+            node =
+                    new Node(
+                            id,
+                            document,
+                            reader,
+                            Optional.empty(),
+                            new SplittableRandom(id.value().hashCode()),
+                            now,
+                            Rules.ALL);
+            tracker = new FailoverTracker(id, node, 0, this);
+        }
+
+        Failover only() {
+            return Iterables.getOnlyElement(failovers.values());
+        }
+
+        void step(Event event) {
+            node.step(now, event, this);
+            tracker.update(now, Instant.EPOCH.plusNanos(now.nanos()), notices);
+            notices.clear();
+        }
+
+        @Override
+        public void changed(Failover failover) {
+            failovers.put(failover.id(), failover);
+        }
+
+        @Override
+        public void stalled(Failover failover) {
+            stalls.add(failover);
+            changed(failover);
+        }
+
+        @Override
+        public void send(ServerId to, Message message) {
+            Server receiver = server(to.value());
+            if (!isCutOff && !receiver.isCutOff) {
+                after(Duration.ofMillis(1), () -> receiver.step(new Event.Received(message)));
+            }
+        }
+
+        @Override
+        public void persist(PersistentState state, long number) {
+            after(Duration.ZERO, () -> step(new Event.Persisted(number)));
+        }
+
+        @Override
+        public void run(Run run) {
+            Duration took = run.verb() == Verb.ALIVE ? aliveTime : downTime;
+            if (run.verb() == Verb.ALIVE) {
+                acquiredAt = now.plus(took);
+            }
+            after(took, () -> step(new Event.RunEnded(run.id(), new RunOutcome.Succeeded(took))));
+        }
+
+        @Override
+        public void publish(Notice notice) {
+            notices.add(notice);
+        }
+
+        @Override
+        public void cancel(long run, Duration grace) {}
+
+        @Override
+        public void hurry(long run, Duration limit) {}
+
+        @Override
+        public void defend(String system, String datum) {}
+
+        @Override
+        public void handOver(LastWillMessages lastWill) {}
+
+        @Override
+        public void takeBack(String driver) {}
+
+        @Override
+        public void ended(NodeExit exit) {}
+    }
+}
