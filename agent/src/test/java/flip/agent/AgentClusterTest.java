@@ -364,8 +364,8 @@ class AgentClusterTest {
     void aDatumOnNoServerIsCriticalEverywhere() throws IOException {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");
-        flip("drain", "flip", "-s", socket("flip"));
-        assertThat(report("flip").failuresTolerated()).isZero();
+        order(0, "drain flip");
+        await().atMost(BOUND).until(() -> report("flip").failuresTolerated() == 0);
 
         stop("flip1");
 
@@ -375,6 +375,59 @@ class AgentClusterTest {
         start("flip1");
 
         awaitFirstLine("critical, 192.168.0.2 is on no server");
+    }
+
+    @Test
+    void aDrillAndADrainFollowTheirMovesAndTakeFailedOnesBack() throws IOException {
+        startAll();
+        order(0, "wait --healthy --owner 192.168.0.1 flip1 --owner ip/192.168.0.2 flip");
+        assertThat(order(2, "wait --owner 192.168.0.1 flip --timeout 0s")).contains("gave up");
+        assertThat(order(1, "wait --owner 192.168.0.9 flip")).contains("no datum");
+
+        assertThat(order(0, "drill --yes"))
+                .containsPattern(
+                        "192.168.0.1 moved from flip1 to flip, and back: gaps of up to \\d")
+                .contains("2 of 2");
+
+        // This release ends only when the drain has shown its progress.
+        Path gate = folder.resolve("gate");
+        script(
+                "down",
+                "until [ -e '%s' ]; do sleep 0.1; done; rm -f '%s/held/'$FLIP_SERVER-$1"
+                        .formatted(gate, folder));
+        StringWriter output = new StringWriter();
+        CompletableFuture<String> drain =
+                CompletableFuture.supplyAsync(() -> order(0, "drain flip1", output));
+        await().atMost(BOUND).until(() -> output.toString().contains("draining flip1, 1 to go"));
+        Files.createFile(gate);
+        assertThat(drain.join()).contains("flip1 is drained: 192.168.0.1 moved from flip1 to flip");
+        order(0, "undrain flip1");
+
+        script(
+                "up",
+                "case $FLIP_SERVER-$1 in flip-*.1|flip1-*.2) exit 1; esac; touch '%s/held/'$FLIP_SERVER-$1"
+                        .formatted(folder));
+        assertThat(order(2, "drill --yes")).contains("flip has failed to acquire 192.168.0.1");
+        assertThat(order(2, "drain flip")).contains("flip1 has failed to acquire 192.168.0.2");
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+        await().atMost(BOUND).until(() -> report("flip2").orders().isEmpty());
+    }
+
+    private String order(int exitCode, String line) {
+        return order(exitCode, line, new StringWriter());
+    }
+
+    /** Runs a command on the arbiter. Returns its output, with its progress and errors. */
+    private String order(int exitCode, String line, StringWriter output) {
+        PrintWriter both = new PrintWriter(output);
+        int code =
+                Commands.run(
+                        (line + " -s " + socket("flip2")).split(" "),
+                        (config, named) -> 0,
+                        both,
+                        both);
+        assertThat(code).as("%s", output).isEqualTo(exitCode);
+        return output.toString();
     }
 
     private void awaitFirstLine(String verdict) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
@@ -73,6 +74,18 @@ public record NodeStatus(
                 .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Servers that are up, and hold data with other settings than those in force. */
+    public ImmutableSet<ServerId> outdatedServers() {
+        return ImmutableSet.copyOf(
+                Maps.filterValues(
+                                servers,
+                                it ->
+                                        it.state().equals("up")
+                                                && it.problems()
+                                                        .contains(Header.Problem.OUTDATED_SETTINGS))
+                        .keySet());
     }
 
     /** Systems with a datum that is held here with another tool or config than the one in force. */

@@ -69,6 +69,13 @@ public interface AdminService {
      */
     CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller);
 
+    /**
+     * Returns the latest answer of a command that has answered early. Does not block.
+     *
+     * @throws CommandException when the command has failed, or this agent does not know it
+     */
+    CommandResponse operation(String id);
+
     /** Asks all servers for the ids of their keys, without making the caller wait. */
     CompletableFuture<KeyReport> keys();
 }

@@ -11,6 +11,10 @@ public final class BadRequestException extends IllegalArgumentException {
         this.field = field;
     }
 
+    public static BadRequestException missing(String field) {
+        return new BadRequestException(field, "the field " + field + " is missing");
+    }
+
     /** Name of the JSON field or query parameter; empty if the whole body is wrong. */
     public String field() {
         return field;

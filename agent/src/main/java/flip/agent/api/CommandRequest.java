@@ -1,115 +1,175 @@
 package flip.agent.api;
 
-import com.google.common.collect.ImmutableSortedSet;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
-import java.util.List;
+import flip.agent.api.AdminCommand.AddData;
+import flip.agent.api.AdminCommand.AddKey;
+import flip.agent.api.AdminCommand.AddServer;
+import flip.agent.api.AdminCommand.Apply;
+import flip.agent.api.AdminCommand.Ban;
+import flip.agent.api.AdminCommand.Drain;
+import flip.agent.api.AdminCommand.Drill;
+import flip.agent.api.AdminCommand.Failback;
+import flip.agent.api.AdminCommand.Move;
+import flip.agent.api.AdminCommand.Pause;
+import flip.agent.api.AdminCommand.RemoveData;
+import flip.agent.api.AdminCommand.RemoveKey;
+import flip.agent.api.AdminCommand.RemoveServer;
+import flip.agent.api.AdminCommand.Resume;
+import flip.agent.api.AdminCommand.Unban;
+import flip.agent.api.AdminCommand.Undrain;
+import flip.agent.api.AdminCommand.UseKey;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
 
 /**
- * Body of {@code POST /v1/orders} (docs/guides/changes.md, "The API"). A field of the wrong type is
- * an {@link IllegalArgumentException}, and so is one that the command does not take.
+ * Body of {@code POST /v1/orders} (docs/guides/changes.md, "The API").
+ *
+ * @param remark the field {@code author}: a name that nobody has checked; may be empty
+ * @param revision that the operator has seen. The command is refused if another one is in force
  */
-public final class CommandRequest {
-    /** Reason of the bans by which a drain moves one group after the other. The drain ends them. */
-    public static final String DRAIN_STEP = "a step of its drain";
+public record CommandRequest(
+        AdminCommand command, String remark, Optional<Long> revision, boolean dryRun) {
+    private record Syntax<T extends AdminCommand>(
+            String name, Class<T> type, Function<RequestFields, T> reader) {}
 
-    /** Fields that every command takes. */
-    private static final Set<String> COMMON = Set.of("command", "author", "revision", "dry_run");
+    private static final ImmutableList<Syntax<?>> COMMANDS =
+            ImmutableList.of(
+                    new Syntax<>(
+                            "drain",
+                            Drain.class,
+                            it ->
+                                    new Drain(
+                                            it.text("server"),
+                                            it.flag("at_once"),
+                                            it.optional("for"),
+                                            it.optional("reason"))),
+                    new Syntax<>("undrain", Undrain.class, it -> new Undrain(it.text("server"))),
+                    new Syntax<>(
+                            "move",
+                            Move.class,
+                            it ->
+                                    new Move(
+                                            it.optional("system"),
+                                            it.text("datum"),
+                                            it.text("server"),
+                                            it.optional("for"),
+                                            it.optional("reason"))),
+                    new Syntax<>(
+                            "failback",
+                            Failback.class,
+                            it -> new Failback(it.optional("system"), it.optional("datum"))),
+                    new Syntax<>(
+                            "ban",
+                            Ban.class,
+                            it ->
+                                    new Ban(
+                                            it.text("server"),
+                                            it.optional("system"),
+                                            it.optional("datum"),
+                                            it.optional("for"),
+                                            it.optional("reason"))),
+                    new Syntax<>(
+                            "unban",
+                            Unban.class,
+                            it ->
+                                    new Unban(
+                                            it.text("server"),
+                                            it.optional("system"),
+                                            it.optional("datum"))),
+                    new Syntax<>(
+                            "pause",
+                            Pause.class,
+                            it -> new Pause(it.optional("for"), it.optional("reason"))),
+                    new Syntax<>("resume", Resume.class, it -> new Resume()),
+                    new Syntax<>(
+                            "drill",
+                            Drill.class,
+                            it -> new Drill(it.optional("system"), it.optional("datum"))),
+                    new Syntax<>("apply", Apply.class, it -> new Apply(it.text("configuration"))),
+                    new Syntax<>(
+                            "server add",
+                            AddServer.class,
+                            it ->
+                                    new AddServer(
+                                            it.text("server"),
+                                            it.text("address"),
+                                            it.list("systems"),
+                                            it.flag("arbiter"),
+                                            it.flag("no_vote"))),
+                    new Syntax<>(
+                            "server remove",
+                            RemoveServer.class,
+                            it -> new RemoveServer(it.text("server"))),
+                    new Syntax<>(
+                            "data add",
+                            AddData.class,
+                            it -> new AddData(it.text("system"), it.list("data"))),
+                    new Syntax<>(
+                            "data remove",
+                            RemoveData.class,
+                            it -> new RemoveData(it.text("system"), it.list("data"))),
+                    new Syntax<>("key add", AddKey.class, it -> new AddKey()),
+                    new Syntax<>(
+                            "key use",
+                            UseKey.class,
+                            it -> new UseKey(it.text("key"), it.list("without"))),
+                    new Syntax<>(
+                            "key remove",
+                            RemoveKey.class,
+                            it -> new RemoveKey(it.text("key"), it.list("without"))));
 
-    private final JsonObject json;
-
-    private CommandRequest(JsonObject json) {
-        this.json = json;
-    }
-
+    /**
+     * Reads a body.
+     *
+     * @throws BadRequestException when a field is missing, unknown, or of the wrong type
+     */
     public static CommandRequest of(String body) {
-        String example =
-                "the body must be an object, such as {\"command\": \"drain\", \"server\": \"web1\"}";
-        try {
-            if (JsonParser.parseString(body) instanceof JsonObject object) {
-                return new CommandRequest(object);
-            }
-        } catch (JsonParseException e) {
-            throw new IllegalArgumentException(example, e);
-        }
-        throw new IllegalArgumentException(example);
+        RequestFields fields = new RequestFields(body);
+        CommandRequest request =
+                new CommandRequest(
+                        syntax(fields.text("command")).reader().apply(fields),
+                        fields.optional("author"),
+                        fields.number("revision"),
+                        fields.flag("dry_run"));
+        fields.requireNoOthers();
+        return request;
     }
 
-    /** Refuses other fields than these. A mistyped {@code dry_run} must not change anything. */
-    public void takes(String... fields) {
-        Set<String> known =
-                ImmutableSortedSet.<String>naturalOrder().add(fields).addAll(COMMON).build();
-        for (String field : json.keySet()) {
-            if (!known.contains(field)) {
-                throw new IllegalArgumentException(
-                        "this command has no field " + field + "; its fields are " + known);
+    private static Syntax<?> syntax(String name) {
+        for (Syntax<?> syntax : COMMANDS) {
+            if (syntax.name().equals(name)) {
+                return syntax;
             }
         }
+        throw new BadRequestException(
+                "command",
+                "there is no command "
+                        + name
+                        + "; the commands are "
+                        + Lists.transform(COMMANDS, Syntax::name));
     }
 
-    /** A text that must be there. */
-    public String text(String field) {
-        return optional(field)
-                .orElseThrow(
-                        () -> new IllegalArgumentException("the field " + field + " is missing"));
-    }
-
-    /** A text that may be missing. An empty one counts as missing. */
-    public Optional<String> optional(String field) {
-        return Optional.ofNullable(json.get(field))
-                .map(it -> text(field, it))
-                .filter(it -> !it.isEmpty());
-    }
-
-    private static String text(String field, JsonElement value) {
-        if (value instanceof JsonPrimitive primitive && primitive.isString()) {
-            return primitive.getAsString();
-        }
-        throw new IllegalArgumentException(field + " must have text");
-    }
-
-    /** A list of texts; empty if it is missing. */
-    public List<String> list(String field) {
-        if (!json.has(field)) {
-            return List.of();
-        }
-        if (json.get(field) instanceof JsonArray items) {
-            return items.asList().stream().map(it -> text(field, it)).toList();
-        }
-        throw new IllegalArgumentException(field + " must be a list");
-    }
-
-    public boolean flag(String field) {
-        if (!json.has(field)) {
-            return false;
-        }
-        if (json.get(field) instanceof JsonPrimitive value && value.isBoolean()) {
-            return value.getAsBoolean();
-        }
-        throw new IllegalArgumentException(field + " must be true or false");
-    }
-
-    /** Revision that the operator has seen. The command is refused if another one is in force. */
-    public Optional<Long> revision() {
-        if (!json.has("revision")) {
-            return Optional.empty();
-        }
-        if (json.get("revision") instanceof JsonPrimitive value
-                && value.getAsString().matches("\\d{1,19}")) {
-            return Optional.of(value.getAsLong());
-        }
-        throw new IllegalArgumentException("revision must be a whole number");
+    /** Name of the command, such as "server add". */
+    public String name() {
+        return Iterables.find(COMMANDS, it -> it.type().isInstance(command)).name();
     }
 
     /** Whether only the management socket takes this command. */
     public boolean isSocketOnly() {
-        return !Set.of("drain", "undrain", "move", "failback", "ban", "unban", "pause", "resume")
-                .contains(text("command"));
+        return !(command instanceof AdminCommand.Order);
+    }
+
+    /** The body that {@link #of} reads. */
+    public String toJson() {
+        JsonObject json = JsonParser.parseString(ApiJson.write(command)).getAsJsonObject();
+        json.addProperty("command", name());
+        json.addProperty("author", remark);
+        revision.ifPresent(it -> json.addProperty("revision", it));
+        json.addProperty("dry_run", dryRun);
+        return ApiJson.write(json);
     }
 }

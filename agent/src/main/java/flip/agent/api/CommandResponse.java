@@ -13,6 +13,7 @@ import java.util.List;
  * @param moves data that get other owners
  * @param warnings protection that the change takes away
  * @param complete false if the cluster has agreed, and some server has not acted on that yet
+ * @param operation id under which the agent goes on with the command; empty in a final answer
  */
 public record CommandResponse(
         String outcome,
@@ -22,7 +23,8 @@ public record CommandResponse(
         List<String> differences,
         List<Moved> moves,
         List<String> warnings,
-        boolean complete) {
+        boolean complete,
+        String operation) {
     /** A quorum has the change on its disks. */
     public static final String DONE = "done";
 
@@ -31,6 +33,17 @@ public record CommandResponse(
 
     /** Everything is as the command wants it already. */
     public static final String UNCHANGED = "unchanged";
+
+    /** The same answer, for a command that has not got further than the message says. */
+    public CommandResponse incomplete(String why) {
+        return new CommandResponse(
+                outcome, revision, why, undo, differences, moves, warnings, false, operation);
+    }
+
+    public CommandResponse withOperation(String id) {
+        return new CommandResponse(
+                outcome, revision, message, undo, differences, moves, warnings, complete, id);
+    }
 
     /** One datum, with its owners before and after. Either list may be empty. */
     public record Moved(

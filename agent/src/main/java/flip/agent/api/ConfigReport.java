@@ -2,8 +2,10 @@ package flip.agent.api;
 
 import com.google.gson.JsonObject;
 import flip.systems.catalog.Constraint;
+import flip.systems.catalog.SystemSpec;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -23,17 +25,17 @@ public record ConfigReport(
         JsonObject configuration,
         List<String> orders) {
     /** A sentence for each order that lasts. */
-    public static List<String> sentences(List<Constraint> orders) {
+    public static List<String> sentences(List<Constraint> orders, Collection<SystemSpec> systems) {
         return orders.stream()
                 .filter(it -> it.kind() != Constraint.Kind.FAILBACK)
-                .map(ConfigReport::sentence)
+                .map(it -> sentence(it, systems))
                 .toList();
     }
 
     /** An order with who gave it, when, until when, and why. */
-    public static String sentence(Constraint order) {
+    public static String sentence(Constraint order, Collection<SystemSpec> systems) {
         Constraint.Metadata note = order.note();
-        return order.sentence()
+        return order.sentence(systems)
                 + " since "
                 + time(note.atMillis())
                 + (note.untilMillis() == 0 ? "" : " until " + time(note.untilMillis()))

@@ -39,41 +39,20 @@ public record Explanation(
     public record Candidate(String server, String role, String obstacle) {}
 
     /**
-     * Explains a datum, or a group by its name.
+     * Explains a datum, or a group by its name. The system may be empty.
      *
-     * @throws IllegalArgumentException when there is no such system or datum
+     * @throws BadRequestException when there is no such system or datum
      */
     public static Explanation of(ClusterSpec clusterSpec, View view, String system, String datum) {
-        SystemSpec spec = system(clusterSpec, system);
-        DataGroup group = group(spec, datum);
+        if (datum.isEmpty()) {
+            throw BadRequestException.missing("datum");
+        }
+        Selection selection = Selection.of(clusterSpec, system, datum);
+        SystemSpec spec = selection.spec();
+        DataGroup group = selection.groups().get(0);
         List<ServerId> owners = Objects.requireNonNull(Placement.of(spec, view).get(group.name()));
         return new Writer(clusterSpec, view, spec, group, Placement.candidates(spec, group), owners)
-                .explanation(datum);
-    }
-
-    /** Finds a system, or refuses with the names of all. */
-    public static SystemSpec system(ClusterSpec clusterSpec, String name) {
-        return Optional.ofNullable(clusterSpec.systems().get(name))
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "there is no system "
-                                                + name
-                                                + "; the systems are "
-                                                + clusterSpec.systems().keySet()));
-    }
-
-    /** Finds the group of a datum, or refuses. */
-    public static DataGroup group(SystemSpec spec, String datum) {
-        return spec.groupOf(datum)
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "system "
-                                                + spec.name()
-                                                + " has no datum "
-                                                + datum
-                                                + "; `flip status` lists them"));
+                .explanation(datum.equals(group.name()) ? selection.datum() : datum);
     }
 
     private record Writer(
@@ -127,7 +106,7 @@ public record Explanation(
 
         private String obstacle(ServerId server) {
             if (group.blockingConstraint(server).isPresent()) {
-                return ConfigReport.sentence(group.blockingConstraint(server).get())
+                return ConfigReport.sentence(group.blockingConstraint(server).get(), List.of(spec))
                         .substring((server + " is ").length());
             }
             String reason = view.conditionsOf(server).healthOf(spec.name()).reasonOf(server);
@@ -149,10 +128,8 @@ public record Explanation(
             if (!owners.contains(first)) {
                 return "it stands in for " + first + ", which is " + obstacle(first);
             }
-            return group.constraints().stream()
-                    .filter(it -> it.kind() == Constraint.Kind.MOVE)
-                    .map(ConfigReport::sentence)
-                    .findFirst()
+            return group.move()
+                    .map(it -> ConfigReport.sentence(it, List.of(spec)))
                     .orElse(
                             group.preferred().isEmpty()
                                     ? "that is its home"
@@ -177,7 +154,8 @@ public record Explanation(
                         "to its home "
                                 + home()
                                 + " after `"
-                                + ShellQuoting.flip("failback", spec.name(), group.name())
+                                + ShellQuoting.flip(
+                                        "failback", spec.name(), spec.displayName(group.name()))
                                 + "`");
             }
             return lines;
@@ -195,11 +173,16 @@ public record Explanation(
         private String condition(ServerId server) {
             Optional<Constraint> bar = group.blockingConstraint(server);
             if (bar.isPresent()) {
-                String verb = bar.get().kind() == Constraint.Kind.DRAIN ? "undrain" : "unban";
-                return "after `"
-                        + ShellQuoting.flip(
-                                verb, server.value(), bar.get().system(), bar.get().group())
-                        + "`";
+                String id = server.value();
+                String undo =
+                        bar.get().drains(id)
+                                ? ShellQuoting.flip("undrain", id)
+                                : ShellQuoting.flip(
+                                        "unban",
+                                        id,
+                                        spec.name(),
+                                        spec.displayName(bar.get().group()));
+                return "after `" + undo + "`";
             }
             String failback = "`" + ShellQuoting.flip("failback", spec.name()) + "`";
             String wait =

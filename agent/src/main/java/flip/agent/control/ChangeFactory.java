@@ -2,8 +2,25 @@ package flip.agent.control;
 
 import static flip.agent.os.ShellQuoting.flip;
 
+import flip.agent.api.AdminCommand;
+import flip.agent.api.AdminCommand.AddData;
+import flip.agent.api.AdminCommand.AddKey;
+import flip.agent.api.AdminCommand.AddServer;
+import flip.agent.api.AdminCommand.Apply;
+import flip.agent.api.AdminCommand.Ban;
+import flip.agent.api.AdminCommand.Drain;
+import flip.agent.api.AdminCommand.Failback;
+import flip.agent.api.AdminCommand.Pause;
+import flip.agent.api.AdminCommand.RemoveData;
+import flip.agent.api.AdminCommand.RemoveKey;
+import flip.agent.api.AdminCommand.RemoveServer;
+import flip.agent.api.AdminCommand.Resume;
+import flip.agent.api.AdminCommand.Unban;
+import flip.agent.api.AdminCommand.Undrain;
+import flip.agent.api.AdminCommand.UseKey;
+import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandRequest;
-import flip.agent.api.Explanation;
+import flip.agent.api.Selection;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
@@ -14,25 +31,28 @@ import flip.agent.config.json.SourcePosition;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.RollingDrain;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Turns one command into a change of the document in force. A refusal is an {@link
- * IllegalArgumentException} with a sentence for the operator.
+ * Turns one command into a change of the document in force. A wrong field is a {@link
+ * BadRequestException}. Any other refusal is an {@link IllegalArgumentException} with a sentence
+ * for the operator.
  */
 final class ChangeFactory {
     private static final String SERVER = "server";
-    private static final String SYSTEM = "system";
-    private static final String DATUM = "datum";
-    private static final String FOR = "for";
-    private static final String REASON = "reason";
+    private static final String DATA = "data";
+    private static final String CONFIGURATION = "configuration";
 
     private final CommandRequest request;
     private final Agreed agreed;
@@ -59,36 +79,47 @@ final class ChangeFactory {
     }
 
     PlannedChange make() {
-        String command = request.text("command");
-        return switch (command) {
-            case "apply" -> apply();
-            case "server add" -> addServer();
-            case "server remove" -> removeServer();
-            case "data add", "data remove" -> data(command.equals("data add"));
-            case "drain" -> drain();
-            case "undrain" -> undrain();
-            case "move" -> move();
-            case "failback" -> failback();
-            case "ban" -> ban();
-            case "unban" -> unban();
-            case "pause" -> pause();
-            case "resume" -> resume();
-            case "key add" -> keys.add(request, agreed, draft);
-            case "key use" -> keys.use(request, agreed, draft);
-            case "key remove" -> keys.remove(request, agreed, draft);
-            default ->
-                    throw new IllegalArgumentException(
-                            "there is no command "
-                                    + command
-                                    + "; docs/guides/changes.md lists them");
-        };
+        AdminCommand command = request.command();
+        if (command instanceof Drain it) {
+            return drain(it);
+        } else if (command instanceof Undrain it) {
+            return undrain(server(it.server()));
+        } else if (command instanceof AdminCommand.Move it) {
+            return move(it);
+        } else if (command instanceof Failback it) {
+            return failback(it);
+        } else if (command instanceof Ban it) {
+            return ban(it);
+        } else if (command instanceof Unban it) {
+            return unban(it);
+        } else if (command instanceof Pause it) {
+            return pause(it);
+        } else if (command instanceof Resume) {
+            return resume();
+        } else if (command instanceof Apply it) {
+            return apply(it);
+        } else if (command instanceof AddServer it) {
+            return addServer(it);
+        } else if (command instanceof RemoveServer it) {
+            return removeServer(server(it.server()));
+        } else if (command instanceof AddData it) {
+            return data(it.system(), it.data(), true);
+        } else if (command instanceof RemoveData it) {
+            return data(it.system(), it.data(), false);
+        } else if (command instanceof AddKey) {
+            return keys.add(request.dryRun(), agreed, draft);
+        } else if (command instanceof UseKey it) {
+            return keys.use(it, agreed, draft);
+        } else if (command instanceof RemoveKey it) {
+            return keys.remove(it, agreed, draft);
+        }
+        throw new AssertionError(request.name() + " is no single change");
     }
 
     // The configuration.
 
-    private PlannedChange apply() {
-        request.takes("configuration");
-        ClusterSpec file = checked("the configuration", request.text("configuration"));
+    private PlannedChange apply(Apply command) {
+        ClusterSpec file = checked("the configuration", command.configuration());
         ConfigEdit edit = new ConfigEdit(file.configuration().text());
         return configure(
                 edit,
@@ -98,16 +129,31 @@ final class ChangeFactory {
                 "");
     }
 
-    private PlannedChange addServer() {
-        request.takes(SERVER, "address", "systems", "arbiter", "no_vote");
-        String id = request.text(SERVER);
-        List<String> named = request.list("systems");
-        boolean votes = !request.flag("no_vote");
-        if (request.flag("arbiter") && !(named.isEmpty() && votes)) {
-            throw new IllegalArgumentException("an arbiter votes, and carries no system");
+    private PlannedChange addServer(AddServer command) {
+        String id = command.server();
+        if (agreed.clusterSpec()
+                .configuration()
+                .roster()
+                .find(inField(SERVER, () -> new ServerId(id)))
+                .isPresent()) {
+            throw new BadRequestException(SERVER, "there is a server " + id + " already");
+        }
+        List<String> named =
+                inField(
+                        "systems",
+                        () ->
+                                command.systems().stream()
+                                        .map(
+                                                it ->
+                                                        Selection.system(agreed.clusterSpec(), it)
+                                                                .name())
+                                        .toList());
+        boolean votes = !command.noVote();
+        if (command.arbiter() && !(named.isEmpty() && votes)) {
+            throw new BadRequestException("arbiter", "an arbiter votes, and carries no system");
         }
         List<String> systems =
-                named.isEmpty() && !request.flag("arbiter")
+                named.isEmpty() && !command.arbiter()
                         ? agreed.clusterSpec().systems().keySet().asList()
                         : named;
         String hint =
@@ -117,16 +163,14 @@ final class ChangeFactory {
                                 : " and " + keys.file())
                         + " to it, without an `id` or a `bind`";
         return configure(
-                edit().addServer(id, request.text("address"), systems, votes),
+                inField("address", () -> edit().addServer(id, command.address(), systems, votes)),
                 0,
                 id + " is added",
                 flip(SERVER, "remove", id),
                 hint);
     }
 
-    private PlannedChange removeServer() {
-        request.takes(SERVER);
-        String id = request.text(SERVER);
+    private PlannedChange removeServer(String id) {
         PlannedChange change =
                 configure(
                         edit().removeServer(id),
@@ -138,12 +182,10 @@ final class ChangeFactory {
         return change;
     }
 
-    private PlannedChange data(boolean adds) {
-        request.takes(SYSTEM, "data");
-        String system = request.text(SYSTEM);
-        List<String> data = request.list("data");
+    private PlannedChange data(String named, List<String> data, boolean adds) {
+        String system = Selection.system(agreed.clusterSpec(), named).name();
         if (data.isEmpty()) {
-            throw new IllegalArgumentException("data must name at least one datum");
+            throw new BadRequestException(DATA, "data must name at least one datum");
         }
         String what = ConfigDifferences.sentence(data) + (data.size() == 1 ? " is " : " are ");
         String undo =
@@ -153,7 +195,7 @@ final class ChangeFactory {
         return adds
                 ? configure(edit().addData(system, data), 0, what + "added to " + system, undo, "")
                 : configure(
-                        edit().removeData(system, data),
+                        inField(DATA, () -> edit().removeData(system, data)),
                         0,
                         what + "removed from " + system,
                         host.undoByFile(agreed.revision()),
@@ -198,100 +240,131 @@ final class ChangeFactory {
                                                             ? ""
                                                             : ". " + it.remedy()))
                             .toList();
-            throw new IllegalArgumentException(ConfigDifferences.sentence(errors).strip(), e);
+            throw new BadRequestException(
+                    fieldOf(problems), ConfigDifferences.sentence(errors).strip());
         }
+    }
+
+    /** Field of the request that has caused these problems of the configuration. */
+    private String fieldOf(Problems problems) {
+        AdminCommand command = request.command();
+        if (command instanceof Apply) {
+            return CONFIGURATION;
+        }
+        if (command instanceof AddData || command instanceof RemoveData) {
+            return DATA;
+        }
+        return problems.all().stream()
+                        .anyMatch(
+                                it ->
+                                        it.isError()
+                                                && it.position()
+                                                        .path()
+                                                        .matches(".*\\.(ip|port)\\b.*"))
+                ? "address"
+                : SERVER;
     }
 
     // The orders.
 
-    private PlannedChange drain() {
-        request.takes(SERVER, FOR, REASON);
-        String id = request.text(SERVER);
-        draft.removeIf(
-                it ->
-                        it.server().equals(id)
-                                && it.note().reason().equals(CommandRequest.DRAIN_STEP));
-        return give(Kind.DRAIN, id, "", "", flip("undrain", id));
+    private PlannedChange drain(Drain command) {
+        String id = server(command.server());
+        RollingDrain.withoutSteps(draft, id);
+        return give(
+                new Constraint(Kind.DRAIN, id, "", "", note(command.duration(), command.reason())),
+                command.duration(),
+                flip("undrain", id));
     }
 
-    private PlannedChange undrain() {
-        request.takes(SERVER);
-        String id = server();
-        draft.removeIf(
-                it ->
-                        it.server().equals(id)
-                                && (it.kind() == Kind.DRAIN
-                                        || it.note().reason().equals(CommandRequest.DRAIN_STEP)));
-        return new PlannedChange(draft, id + " is not drained", flip("drain", id));
+    private PlannedChange undrain(String id) {
+        boolean wasDrained = draft.removeIf(it -> it.drains(id)).hasOtherConstraintsOrKeys();
+        String state =
+                agreed.view().isUp(new ServerId(id))
+                        ? " is back in service"
+                        : " is no longer drained, but it is not up";
+        return new PlannedChange(
+                draft, id + (wasDrained ? state : " is not drained"), flip("drain", id));
     }
 
-    private PlannedChange move() {
-        request.takes(SYSTEM, DATUM, SERVER, FOR, REASON);
-        String system = request.text(SYSTEM);
-        String group = group(system, request.text(DATUM));
-        String undo =
-                agreed.clusterSpec().revision().constraints().stream()
-                        .filter(it -> it.kind() == Kind.MOVE && it.concerns(system, group))
-                        .map(it -> flip("move", system, group, it.server()))
-                        .findFirst()
-                        .orElse(flip("failback", system, group));
-        return give(Kind.MOVE, request.text(SERVER), system, group, undo);
+    private PlannedChange move(AdminCommand.Move command) {
+        String id = server(command.server());
+        Selection what = select(command.system(), command.datum());
+        return give(
+                new Constraint(
+                        Kind.MOVE,
+                        id,
+                        what.systemName(),
+                        what.group(),
+                        note(command.duration(), command.reason())),
+                command.duration(),
+                moveInForce(what).orElse(flip("failback", what.systemName(), what.datum())));
     }
 
-    private PlannedChange failback() {
-        request.takes(SYSTEM, DATUM);
-        if (request.optional(DATUM).isEmpty()) {
-            return give(Kind.FAILBACK, "", request.optional(SYSTEM).orElse(""), "", "");
+    /** The command that repeats the operator's present move of a group. */
+    private Optional<String> moveInForce(Selection what) {
+        return what.groups().get(0).constraints().stream()
+                .filter(it -> it.kind() == Kind.MOVE)
+                .map(it -> flip("move", what.systemName(), what.datum(), it.server()))
+                .findFirst();
+    }
+
+    private PlannedChange failback(Failback command) {
+        if (command.system().isEmpty() && command.datum().isEmpty()) {
+            return failbackSystem("");
         }
-        String system = request.text(SYSTEM);
-        String group = group(system, request.text(DATUM));
-        Optional<ServerId> home =
-                Explanation.group(Explanation.system(agreed.clusterSpec(), system), group)
-                        .preferenceList()
-                        .stream()
-                        .findFirst();
+        Selection what = select(command.system(), command.datum());
+        return what.group().isEmpty() ? failbackSystem(what.systemName()) : failbackGroup(what);
+    }
+
+    private PlannedChange failbackSystem(String system) {
+        return give(new Constraint(Kind.FAILBACK, "", system, "", note("", "")), "", "");
+    }
+
+    private PlannedChange failbackGroup(Selection what) {
+        String system = what.systemName();
+        View view = agreed.view();
+        Optional<ServerId> home = what.groups().get(0).preferenceList().stream().findFirst();
         if (home.filter(
                         it ->
-                                agreed.view().fitness(it, system) == Fitness.WAITING
-                                        || agreed.view().isStandby(it, system)
-                                        || agreed.view().isExcluded(it, system, group))
+                                view.fitness(it, system) == Fitness.WAITING
+                                        || view.isStandby(it, system)
+                                        || view.isExcluded(it, system, what.group()))
                 .isPresent()) {
             throw new IllegalArgumentException(
-                    "its home "
-                            + home.get()
-                            + " takes nothing of "
-                            + system
-                            + " singly now: `"
-                            + flip("explain", system, group)
-                            + "` says why");
+                    "its home %s cannot take %s back now: `%s` says why"
+                            .formatted(
+                                    home.get(),
+                                    what.label(),
+                                    flip("explain", system, what.datum())));
         }
-        Optional<Constraint> move =
-                agreed.clusterSpec().revision().constraints().stream()
-                        .filter(it -> it.kind() == Kind.MOVE && it.concerns(system, group))
-                        .findFirst();
-        move.ifPresent(it -> draft.removeIf(it::equals));
+        draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
         return new PlannedChange(
                 draft,
-                move.isPresent()
-                        ? "the move of " + system + "/" + group + " has ended"
-                        : system + "/" + group + " is not moved by hand",
-                move.map(it -> flip("move", system, group, it.server())).orElse(""));
+                draft.hasOtherConstraintsOrKeys()
+                        ? "the move of " + what.label() + " has ended"
+                        : what.label() + " is not moved by hand",
+                moveInForce(what).orElse(""));
     }
 
-    private PlannedChange ban() {
-        request.takes(SERVER, SYSTEM, DATUM, FOR, REASON);
-        String id = request.text(SERVER);
-        String system = request.text(SYSTEM);
-        String group = request.optional(DATUM).map(it -> group(system, it)).orElse("");
-        return give(Kind.BAN, id, system, group, flip("unban", id, system, group));
+    private PlannedChange ban(Ban command) {
+        String id = server(command.server());
+        Selection what = select(command.system(), command.datum());
+        return give(
+                new Constraint(
+                        Kind.BAN,
+                        id,
+                        what.systemName(),
+                        what.group(),
+                        note(command.duration(), command.reason())),
+                command.duration(),
+                flip("unban", id, what.systemName(), what.datum()));
     }
 
-    /** Without a datum, all bans of the server from that system end. */
-    private PlannedChange unban() {
-        request.takes(SERVER, SYSTEM, DATUM);
-        String id = server();
-        String system = Explanation.system(agreed.clusterSpec(), request.text(SYSTEM)).name();
-        String group = request.optional(DATUM).map(it -> group(system, it)).orElse("");
+    private PlannedChange unban(Unban command) {
+        String id = server(command.server());
+        Selection what = select(command.system(), command.datum());
+        String system = what.systemName();
+        String group = what.group();
         List<Constraint> bans =
                 agreed.clusterSpec().revision().constraints().stream()
                         .filter(
@@ -302,75 +375,81 @@ final class ChangeFactory {
                         .toList();
         if (!group.isEmpty() && bans.stream().anyMatch(it -> it.group().isEmpty())) {
             throw new IllegalArgumentException(
-                    id
-                            + " is banned from all of "
-                            + system
-                            + ": `"
-                            + flip("unban", id, system)
-                            + "` ends that");
+                    "%s is banned from all of %s: `%s` ends that"
+                            .formatted(id, system, flip("unban", id, system)));
         }
         draft.removeIf(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));
         return new PlannedChange(
                 draft,
-                id + " is not banned from " + system + (group.isEmpty() ? "" : "/" + group),
-                flip("ban", id, system, group));
+                draft.hasOtherConstraintsOrKeys()
+                        ? id + " may hold " + what.label() + " again"
+                        : id + " is not banned from " + what.label(),
+                flip("ban", id, system, what.datum()));
     }
 
-    private PlannedChange pause() {
-        request.takes(FOR, REASON);
-        PlannedChange change = give(Kind.PAUSE, "", "", "", flip("resume"));
+    private PlannedChange pause(Pause command) {
+        PlannedChange change =
+                give(
+                        new Constraint(
+                                Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
+                        command.duration(),
+                        flip("resume"));
         return new PlannedChange(
                 draft, change.summary(), change.undo(), "Nothing fails over meanwhile", List.of());
     }
 
     private PlannedChange resume() {
-        request.takes();
         return new PlannedChange(
-                draft.removeIf(it -> it.kind() == Kind.PAUSE), "flip is not paused", flip("pause"));
+                draft.removeIf(it -> it.kind() == Kind.PAUSE),
+                agreed.clusterSpec().revision().isPaused()
+                        ? "the pause has ended"
+                        : "flip is not paused",
+                flip("pause"));
     }
 
-    private PlannedChange give(Kind kind, String server, String system, String group, String undo) {
-        long now = System.currentTimeMillis();
-        Optional<String> length = request.optional(FOR);
-        String reason = request.optional(REASON).orElse("");
-        long until = length.map(it -> now + duration(it).toMillis()).orElse(0L);
-        Constraint order =
-                new Constraint(
-                        kind,
-                        server,
-                        system,
-                        group,
-                        new Constraint.Metadata(author, now, until, reason));
+    private PlannedChange give(Constraint order, String duration, String undo) {
+        String reason = order.note().reason();
         String summary =
-                order.sentence()
-                        + length.map(it -> " for " + it).orElse("")
+                order.sentence(agreed.clusterSpec().systems().values())
+                        + (duration.isEmpty() ? "" : " for " + duration)
                         + (reason.isEmpty() ? "" : " (" + reason + ")");
         return new PlannedChange(draft.add(order), summary, undo);
     }
 
-    private static Duration duration(String written) {
-        return Durations.of(new Json.TextNode(SourcePosition.WHOLE, written))
-                .filter(it -> !it.isZero())
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        written
-                                                + " is no duration of up to 30 days: write 30s, 10m, 2h or 7d"));
+    // The fields.
+
+    private Constraint.Metadata note(String duration, String reason) {
+        long now = System.currentTimeMillis();
+        long until = duration.isEmpty() ? 0 : now + duration(duration).toMillis();
+        return inField("reason", () -> new Constraint.Metadata(author, now, until, reason));
     }
 
-    private String server() {
-        String id = request.text(SERVER);
-        if (agreed.clusterSpec().configuration().roster().find(new ServerId(id)).isEmpty()) {
-            throw new IllegalArgumentException(
-                    "there is no server "
-                            + id
-                            + "; the servers are "
-                            + agreed.clusterSpec().configuration().roster().ids());
+    private static Duration duration(String written) {
+        String error = written + " is no duration of up to 30 days: write 30s, 10m, 2h or 7d";
+        return Durations.of(new Json.TextNode(SourcePosition.WHOLE, written))
+                .filter(it -> !it.isZero())
+                .orElseThrow(() -> new BadRequestException("for", error));
+    }
+
+    private String server(String id) {
+        Set<ServerId> all = agreed.clusterSpec().configuration().roster().ids();
+        if (all.stream().noneMatch(it -> it.value().equals(id))) {
+            throw new BadRequestException(
+                    SERVER, "there is no server " + id + "; the servers are " + all);
         }
         return id;
     }
 
-    private String group(String system, String datum) {
-        return Explanation.group(Explanation.system(agreed.clusterSpec(), system), datum).name();
+    private Selection select(String system, String datum) {
+        return Selection.of(agreed.clusterSpec(), system, datum);
+    }
+
+    /** Blames a field for a value that is refused. */
+    private static <T> T inField(String field, Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException(field, String.valueOf(e.getMessage()));
+        }
     }
 }

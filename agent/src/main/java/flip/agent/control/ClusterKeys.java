@@ -6,8 +6,11 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import flip.agent.api.AdminCommand.KeyChange;
+import flip.agent.api.AdminCommand.RemoveKey;
+import flip.agent.api.AdminCommand.UseKey;
 import flip.agent.api.ApiJson;
-import flip.agent.api.CommandRequest;
+import flip.agent.api.BadRequestException;
 import flip.agent.api.EventCode;
 import flip.agent.api.KeyReport;
 import flip.agent.api.Problem;
@@ -282,15 +285,15 @@ public final class ClusterKeys implements KeyService {
         return named.isEmpty() ? ids(secrets) : named;
     }
 
-    PlannedChange add(CommandRequest request, Agreed agreed, DocumentDraft draft) {
-        request.takes();
+    PlannedChange add(boolean dryRun, Agreed agreed, DocumentDraft draft) {
+
         if (inForce(agreed).size() >= SharedSecrets.MAX_KEYS) {
             throw new IllegalArgumentException(
                     "a cluster has at most " + SharedSecrets.MAX_KEYS + " keys: remove one first");
         }
         String secret = SharedSecrets.random();
         String id = KeyRing.id(secret);
-        if (!request.flag("dry_run")) {
+        if (!dryRun) {
             fresh.add(secret); // An earlier one stays: its proposal may still win.
             if (fresh.size() > SharedSecrets.MAX_KEYS) {
                 fresh.remove(0);
@@ -305,10 +308,10 @@ public final class ClusterKeys implements KeyService {
                 List.of());
     }
 
-    PlannedChange use(CommandRequest request, Agreed agreed, DocumentDraft draft) {
+    PlannedChange use(UseKey request, Agreed agreed, DocumentDraft draft) {
         List<String> others = new ArrayList<>(inForce(agreed));
         String former = others.get(0);
-        String id = take(request, others);
+        String id = take(request.key(), others);
         if (!id.equals(former)) {
             require(request, agreed, theirs -> theirs.contains(id), "lacks key " + id);
             if (!agreed.clusterSpec().revision().keyIds().isEmpty()) {
@@ -326,9 +329,9 @@ public final class ClusterKeys implements KeyService {
                 draft, "key " + id + " is in use", flip(KEY, "use", former), hint, List.of());
     }
 
-    PlannedChange remove(CommandRequest request, Agreed agreed, DocumentDraft draft) {
+    PlannedChange remove(RemoveKey request, Agreed agreed, DocumentDraft draft) {
         List<String> others = new ArrayList<>(inForce(agreed));
-        String id = take(request, others);
+        String id = take(request.key(), others);
         if (id.equals(inForce(agreed).get(0))) {
             throw new IllegalArgumentException(
                     "key " + id + " is in use: first `flip key add`, and `flip key use`");
@@ -342,7 +345,7 @@ public final class ClusterKeys implements KeyService {
                     theirs -> !theirs.get(0).equals(id),
                     "still encrypts with key " + id);
         }
-        String without = String.join(", ", request.list(WITHOUT));
+        String without = String.join(", ", request.without());
         String hint =
                 (without.isEmpty()
                                 ? ""
@@ -359,19 +362,17 @@ public final class ClusterKeys implements KeyService {
                 List.of());
     }
 
-    private static String take(CommandRequest request, List<String> ids) {
-        request.takes(KEY, WITHOUT);
-        String id = request.text(KEY);
+    private static String take(String id, List<String> ids) {
         if (!ids.removeIf(id::equals)) { // A hostile document may name it twice.
             // What was written may be a secret, so it is not repeated.
-            throw new IllegalArgumentException("there is no key with that id; the ids are " + ids);
+            throw new BadRequestException(KEY, "there is no key with that id; the ids are " + ids);
         }
         return id;
     }
 
     /** Refuses a step that would cut a server off, unless the operator leaves that out. */
     private void require(
-            CommandRequest request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
+            KeyChange request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
         Set<ServerId> servers = concerned(request, agreed);
         int voters = Sets.intersection(agreed.view().voters(), servers).size();
         if (voters < agreed.view().quorum()) {
@@ -392,13 +393,13 @@ public final class ClusterKeys implements KeyService {
         }
     }
 
-    private Set<ServerId> concerned(CommandRequest request, Agreed agreed) {
+    private Set<ServerId> concerned(KeyChange request, Agreed agreed) {
         Set<ServerId> all = agreed.clusterSpec().configuration().roster().ids();
         Set<ServerId> servers = new TreeSet<>(all);
-        for (String id : request.list(WITHOUT)) {
+        for (String id : request.without()) {
             if (!all.contains(new ServerId(id))) {
-                throw new IllegalArgumentException(
-                        "there is no server " + id + "; the servers are " + all);
+                throw new BadRequestException(
+                        WITHOUT, "there is no server " + id + "; the servers are " + all);
             }
             servers.remove(new ServerId(id));
         }
@@ -406,7 +407,7 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** Waits until all servers have the keys of the document. Returns those that do not. */
-    List<String> awaitSpread(CommandRequest request, Agreed agreed) {
+    List<String> awaitSpread(KeyChange request, Agreed agreed) {
         return lagging(
                 concerned(request, agreed),
                 agreed.clusterSpec().revision().keyIds()::equals,

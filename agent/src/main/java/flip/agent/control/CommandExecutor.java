@@ -1,8 +1,16 @@
 package flip.agent.control;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.Lists;
-import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.AdminCommand;
+import flip.agent.api.AdminCommand.Apply;
+import flip.agent.api.AdminCommand.Ban;
+import flip.agent.api.AdminCommand.Drain;
+import flip.agent.api.AdminCommand.Drill;
+import flip.agent.api.AdminCommand.Failback;
+import flip.agent.api.AdminCommand.KeyChange;
+import flip.agent.api.AdminCommand.RemoveServer;
+import flip.agent.api.AdminCommand.Resume;
+import flip.agent.api.BadRequestException;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
@@ -10,52 +18,45 @@ import flip.agent.api.CommandResponse;
 import flip.agent.api.ConfigReport;
 import flip.agent.api.Explanation;
 import flip.agent.api.KeyReport;
-import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
 import flip.agent.disk.DataDirException;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
-import flip.membership.protocol.ServerId;
+import flip.systems.Handover;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.DataGroup;
-import flip.systems.catalog.DatumName;
-import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Carries out the commands of operators, each on a thread of its own. Thread-safe. */
 public final class CommandExecutor {
-    /** Most commands at a time. Each may have a whole configuration in memory. */
-    private static final int MAX_CONCURRENT = 4;
-
-    /** Longest wait for the data after an agreement. The answer then says that it is incomplete. */
+    /**
+     * Wait for the servers after an agreement, in addition to the time that their scripts may take.
+     */
     private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration POLL_PERIOD = Duration.ofMillis(20);
-
-    /** Time between two looks at the other servers. Each costs as much as {@code flip status}. */
-    private static final Duration STATUS_PERIOD = Duration.ofMillis(100);
+    /** Most questions about the keys at a time. */
+    private static final int MAX_KEY_QUERIES = 4;
 
     private static final int MAX_USER_LENGTH = 64;
 
-    private final Semaphore places = new Semaphore(MAX_CONCURRENT);
-    private final ClusterAccess cluster;
+    private final Semaphore keyQueries = new Semaphore(MAX_KEY_QUERIES);
+    private final Operations operations = new Operations();
     private final ProposalSubmitter proposals;
     private final HostValidator host;
     private final ClusterValidator validator;
     private final ClusterKeys keys;
     private final ConfigReconciler configReconciler;
     private final Path file;
-    private final Duration arrivalTimeout;
+    private final HandoverMonitor monitor;
 
     /**
      * Makes the executor.
@@ -74,9 +75,8 @@ public final class CommandExecutor {
             Duration arrivalTimeout) {
         this.file = file;
         this.host = host;
-        this.cluster = cluster;
         this.keys = keys;
-        this.arrivalTimeout = arrivalTimeout;
+        monitor = new HandoverMonitor(cluster, arrivalTimeout);
         proposals = new ProposalSubmitter(cluster);
         validator = new ClusterValidator(host, cluster);
         configReconciler =
@@ -108,7 +108,8 @@ public final class CommandExecutor {
                 host.self().value(),
                 file.toAbsolutePath().toString(),
                 new ConfigEdit(agreed.text()).json(),
-                ConfigReport.sentences(clusterSpec.revision().constraints()));
+                ConfigReport.sentences(
+                        clusterSpec.revision().constraints(), clusterSpec.systems().values()));
     }
 
     public Explanation explain(String system, String datum) {
@@ -117,96 +118,54 @@ public final class CommandExecutor {
     }
 
     public CompletableFuture<KeyReport> keys() {
-        return later(() -> keys.report(proposals.agreed()));
-    }
-
-    public CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller) {
-        return later(() -> carryOut(request, caller));
-    }
-
-    private <T> CompletableFuture<T> later(Supplier<T> work) {
-        if (!places.tryAcquire()) {
+        if (!keyQueries.tryAcquire()) {
             throw new CommandException(
-                    CommandException.REFUSED,
-                    MAX_CONCURRENT + " commands are under way on this server: try again");
+                    CommandException.REFUSED, "too many clients ask for the keys: try again");
         }
-        return Threads.supplyAsync(work).whenComplete((result, fault) -> places.release());
+        return Threads.supplyAsync(() -> keys.report(proposals.agreed()))
+                .whenComplete((result, fault) -> keyQueries.release());
     }
 
-    private CommandResponse carryOut(CommandRequest request, Caller caller) {
-        String user = TextSanitizer.printable(caller.name());
-        String author = Ascii.truncate(user, MAX_USER_LENGTH, "") + "@" + host.self();
-        Agreed agreed = proposals.agreed();
-        if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {
-            throw proposals.overtaken(agreed);
-        }
-        proposals.requireAgreeable(agreed.clusterSpec());
-        PlannedChange change =
-                new ChangeFactory(request, agreed, author, host, validator, keys).make();
-        if (change.isEmpty()) {
-            return unchanged(request, agreed, change);
-        }
-        ClusterSpec next = change.draft().build(author, TextSanitizer.printable(change.summary()));
-        proposals.requireAgreeable(next);
-        List<Move> moves = change.draft().moves(next);
-        List<CommandResponse.Moved> moved = moved(moves, next);
-        List<String> warnings = Redundancy.losses(agreed.clusterSpec(), next);
-        if (request.flag("dry_run")) {
-            String message = "dry run: " + change.summary() + count(moves, next, "would move");
-            return new CommandResponse(
-                    CommandResponse.PREVIEW,
-                    agreed.revision(),
-                    message,
-                    "",
-                    change.differences(),
-                    moved,
-                    warnings,
-                    true);
-        }
-        proposals.propose(agreed, next);
-        String undo = undo(change, agreed);
-        List<String> lagging = lagging(request, agreed, next, moves);
-        String message =
-                change.summary()
-                        + (lagging.isEmpty()
-                                ? count(moves, next, "went")
-                                : ", but " + String.join(", ", lagging))
-                        + (next.revision().isPaused() && !change.differences().isEmpty()
-                                ? ". Held data keep their former settings until `flip resume`"
-                                : "")
-                        + (change.hint().isEmpty() ? "" : ". " + change.hint());
-        return new CommandResponse(
-                CommandResponse.DONE,
-                next.configuration().version(),
-                message,
-                undo,
-                change.differences(),
-                moved,
-                warnings,
-                lagging.isEmpty());
+    /**
+     * Starts a command, and returns its first answer. That names an operation if the command goes
+     * on.
+     */
+    public CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller) {
+        return operations.start(
+                request,
+                progress -> {
+                    try {
+                        return new Execution(request, author(caller, request.remark()), progress)
+                                .run();
+                    } catch (BadRequestException e) {
+                        throw e;
+                    } catch (IllegalArgumentException e) {
+                        // The core refuses so. The request is well-formed, but does not fit the
+                        // cluster's state.
+                        throw new CommandException(
+                                CommandException.REFUSED, String.valueOf(e.getMessage()));
+                    }
+                });
     }
 
-    /** Answers a command that is agreed already. Its first run may still be incomplete. */
-    private CommandResponse unchanged(CommandRequest request, Agreed agreed, PlannedChange change) {
-        List<String> lagging =
-                request.flag("dry_run")
-                        ? List.of()
-                        : lagging(request, agreed, agreed.clusterSpec(), List.of());
-        String message =
-                request.text("command").equals("apply")
-                        ? "this configuration is in force"
-                        : change.summary();
-        return new CommandResponse(
-                CommandResponse.UNCHANGED,
-                agreed.revision(),
-                lagging.isEmpty()
-                        ? "nothing to do: " + message
-                        : message + ", but " + String.join(", ", lagging),
-                "",
-                List.of(),
-                List.of(),
-                List.of(),
-                lagging.isEmpty());
+    /** The latest answer of a command that has answered early. */
+    public CommandResponse operation(String id) {
+        return operations.latest(id);
+    }
+
+    private String author(Caller caller, String remark) {
+        if (remark.length() > MAX_USER_LENGTH || !TextSanitizer.printable(remark).equals(remark)) {
+            throw new BadRequestException(
+                    "author",
+                    "author must be one line of at most " + MAX_USER_LENGTH + " characters");
+        }
+        String known =
+                Ascii.truncate(TextSanitizer.printable(caller.name()), MAX_USER_LENGTH, "")
+                        + "@"
+                        + host.self();
+        return remark.isEmpty() || remark.equals(caller.name())
+                ? known
+                : known + " (remark: " + remark + ")";
     }
 
     private String undo(PlannedChange change, Agreed before) {
@@ -220,95 +179,164 @@ public final class CommandExecutor {
         return change.undo();
     }
 
-    /** Waits until the servers have acted on the agreement. Returns what is still missing. */
-    private List<String> lagging(
-            CommandRequest request, Agreed before, ClusterSpec next, List<Move> moves) {
-        try {
-            return await(request, before, next, moves);
-        } catch (IllegalStateException | CommandException e) {
-            return List.of("what follows is not known: " + e.getMessage());
-        }
-    }
+    /** One command, from its checks to its final answer. */
+    private final class Execution {
+        private final CommandRequest request;
+        private final AdminCommand command;
+        private final String author;
+        private final Consumer<CommandResponse> progress;
 
-    private List<String> await(
-            CommandRequest request, Agreed before, ClusterSpec next, List<Move> moves) {
-        if (request.text("command").startsWith("key ") && !next.revision().keyIds().isEmpty()) {
-            return keys.awaitSpread(request, new Agreed(before.view(), next, true));
+        Execution(CommandRequest request, String author, Consumer<CommandResponse> progress) {
+            this.request = request;
+            this.command = request.command();
+            this.author = author;
+            this.progress = progress;
         }
-        long deadline = System.nanoTime() + arrivalTimeout.toNanos();
-        // An earlier change may have begun the moves that these two commands promise.
-        boolean all = List.of("drain", "resume").contains(request.text("command"));
-        while (!next.revision().isPaused()
-                && !cluster.hasArrived(all ? Move.ofAll(next, proposals.agreed().view()) : moves)) {
-            if (System.nanoTime() - deadline > 0) {
-                return List.of("not all data have arrived yet: see `flip status`");
-            }
-            Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
-        }
-        // In a pause, servers keep data that the plan gives to others, so they do not settle.
-        boolean inPause = before.clusterSpec().revision().isPaused() && next.revision().isPaused();
-        return inPause ? List.of() : awaitServers(deadline);
-    }
 
-    /** Waits until no server that is up acts on the former configuration. */
-    private List<String> awaitServers(long deadlineNanos) {
-        long epoch = proposals.agreed().view().epoch();
-        while (true) {
-            List<String> behind = Lists.transform(cluster.behind(epoch), ServerId::value);
-            if (behind.isEmpty()) {
-                return List.of();
+        CommandResponse run() {
+            Agreed agreed = proposals.agreed();
+            if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {
+                throw proposals.overtaken(agreed);
             }
-            if (System.nanoTime() - deadlineNanos > 0) {
-                return List.of(
-                        ConfigDifferences.sentence(behind)
-                                + " may still act on the former configuration: see `flip status`");
+            proposals.requireAgreeable(agreed.clusterSpec());
+            StepRunner steps = new StepRunner(proposals, monitor, agreed, author, progress);
+            if (command instanceof Drill drill) {
+                return steps.drill(drill, request.dryRun());
             }
-            Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
+            if (command instanceof Drain drain && !drain.atOnce() && !request.dryRun()) {
+                return steps.drain(drain, now -> check(now, plan(now)), this::carryOut);
+            }
+            return carryOut(agreed, List.of());
         }
-    }
 
-    /** The moves as the end of a sentence. */
-    private static String count(List<Move> moves, ClusterSpec next, String verb) {
-        List<Move> real = moves.stream().filter(it -> !it.to().isEmpty()).toList();
-        if (real.isEmpty()) {
-            return "";
+        private PlannedChange plan(Agreed agreed) {
+            return new ChangeFactory(request, agreed, author, host, validator, keys).make();
         }
-        List<String> targets =
-                real.stream()
-                        .flatMap(it -> it.to().stream())
-                        .map(ServerId::value)
-                        .distinct()
-                        .sorted()
-                        .toList();
-        return ": "
-                + (real.size() == 1 ? real.get(0).datum().datum() : real.size() + " data")
-                + " "
-                + (next.revision().isPaused() ? "will move" : verb)
-                + " to "
-                + ConfigDifferences.sentence(targets)
-                + (next.revision().isPaused() ? " after `flip resume`" : "");
-    }
 
-    private static List<CommandResponse.Moved> moved(List<Move> moves, ClusterSpec next) {
-        Map<DatumName, String> groups = new TreeMap<>();
-        for (SystemSpec spec : next.systems().values()) {
-            for (DataGroup group : spec.groups()) {
-                group.data()
-                        .forEach(
-                                it ->
-                                        groups.put(
-                                                new DatumName(spec.name(), it.id()), group.name()));
+        /** Makes the next document, or refuses it. */
+        private Handover check(Agreed agreed, PlannedChange change) {
+            if (change.isEmpty()) {
+                return new Handover(agreed.clusterSpec(), agreed.view(), List.of());
             }
+            ClusterSpec next =
+                    change.draft().build(author, TextSanitizer.printable(change.summary()));
+            proposals.requireAgreeable(next);
+            List<Move> moves = change.draft().moves(next);
+            boolean evicts =
+                    command instanceof Drain
+                            || command instanceof AdminCommand.Move
+                            || command instanceof Ban
+                            || command instanceof RemoveServer;
+            // In a pause, new settings have not been tried yet.
+            if (evicts && !next.revision().isPaused()) {
+                monitor.requireCurrentSettings(moves);
+            }
+            return new Handover(next, agreed.view(), moves);
         }
-        return moves.stream()
-                .map(
-                        it ->
-                                new CommandResponse.Moved(
-                                        it.datum().system(),
-                                        it.datum().datum(),
-                                        groups.getOrDefault(it.datum(), ""),
-                                        Lists.transform(it.from(), ServerId::value),
-                                        Lists.transform(it.to(), ServerId::value)))
-                .toList();
+
+        /**
+         * Makes the command's change, and waits for the servers.
+         *
+         * @param earlier what the steps of a drain have moved
+         */
+        private CommandResponse carryOut(Agreed agreed, List<Move> earlier) {
+            PlannedChange change = plan(agreed);
+            Handover handover = check(agreed, change);
+            ClusterSpec next = handover.document();
+            List<Move> moves = Stream.concat(earlier.stream(), handover.moves().stream()).toList();
+            boolean proposes = !change.isEmpty() && !request.dryRun();
+            if (proposes) {
+                proposals.propose(agreed, next);
+            }
+            String summary =
+                    change.isEmpty() && command instanceof Apply
+                            ? "this configuration is in force"
+                            : change.summary();
+            String advice = proposes ? advice(change, next) : "";
+            CommandResponse answer =
+                    new CommandResponse(
+                            change.isEmpty()
+                                    ? CommandResponse.UNCHANGED
+                                    : proposes ? CommandResponse.DONE : CommandResponse.PREVIEW,
+                            proposes ? next.configuration().version() : agreed.revision(),
+                            change.isEmpty()
+                                    ? "nothing to do: " + summary
+                                    : message(summary, moves, next) + advice,
+                            proposes ? undo(change, agreed) : "",
+                            change.differences(),
+                            MoveText.moved(moves, next),
+                            Redundancy.losses(agreed.clusterSpec(), next),
+                            true,
+                            "");
+            if (request.dryRun()) {
+                return answer;
+            }
+            // A command with nothing to do waits, too: its first run may still be incomplete.
+            Optional<String> missing;
+            try {
+                missing = await(agreed, handover, wait -> progress.accept(answer.incomplete(wait)));
+            } catch (IllegalStateException | CommandException e) {
+                missing = Optional.of("what follows is not known: " + e.getMessage());
+            }
+            return missing.map(it -> answer.incomplete(summary + ", but " + it + advice))
+                    .orElse(answer);
+        }
+
+        private String message(String summary, List<Move> moves, ClusterSpec next) {
+            Optional<String> clause;
+            if (next.revision().isPaused()) {
+                clause =
+                        MoveText.of(moves, next, "will move", "will go")
+                                .map(it -> it + " after `flip resume`");
+            } else if (request.dryRun()) {
+                clause = MoveText.of(moves, next, "would move", "would go");
+            } else {
+                clause = MoveText.of(moves, next, "moved", "went");
+            }
+            return (request.dryRun() ? "dry run: " : "")
+                    + summary
+                    + clause.map(it -> ": " + it).orElse("");
+        }
+
+        private static String advice(PlannedChange change, ClusterSpec next) {
+            return (next.revision().isPaused() && !change.differences().isEmpty()
+                            ? ". Held data keep their former settings until `flip resume`"
+                            : "")
+                    + (change.hint().isEmpty() ? "" : ". " + change.hint());
+        }
+
+        /** Waits until the servers have acted on the agreement. Returns what is still missing. */
+        private Optional<String> await(Agreed before, Handover handover, Consumer<String> waits) {
+            ClusterSpec next = handover.document();
+            if (command instanceof KeyChange change && !next.revision().keyIds().isEmpty()) {
+                return Optional.of(
+                                String.join(
+                                        ", ",
+                                        keys.awaitSpread(
+                                                change, new Agreed(before.view(), next, true))))
+                        .filter(it -> !it.isEmpty());
+            }
+            boolean isPaused = next.revision().isPaused();
+            if (isPaused && before.clusterSpec().revision().isPaused()) {
+                return Optional
+                        .empty(); // Servers keep data that the plan gives to others, so they do not
+                // settle.
+            }
+            // An earlier change may have begun the moves that these two commands promise.
+            boolean promisesAll = command instanceof Drain || command instanceof Resume;
+            Duration extra = promisesAll ? Handover.longestRun(next) : Duration.ZERO;
+            Optional<String> missing =
+                    isPaused
+                            ? Optional.empty()
+                            : monitor.awaitData(handover, !(command instanceof Failback), waits);
+            if (missing.isEmpty()) {
+                missing =
+                        monitor.awaitServers(proposals.awaitAgreed().view().epoch(), extra, waits);
+            }
+            if (missing.isEmpty() && promisesAll) {
+                missing = monitor.awaitAll(extra, waits);
+            }
+            return missing.map(it -> it + ": see `flip status`");
+        }
     }
 }

@@ -293,7 +293,14 @@ public final class ConfigReconciler implements AutoCloseable {
         String summary =
                 "the time is over for: "
                         + ConfigDifferences.sentence(
-                                over.stream().map(Constraint::sentence).toList());
+                                over.stream()
+                                        .map(
+                                                it ->
+                                                        it.sentence(
+                                                                agreed.clusterSpec()
+                                                                        .systems()
+                                                                        .values()))
+                                        .toList());
         try {
             proposals.requireAgreeable(agreed.clusterSpec());
             proposals.propose(

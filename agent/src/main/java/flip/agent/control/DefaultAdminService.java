@@ -189,6 +189,11 @@ public final class DefaultAdminService implements AdminService {
     }
 
     @Override
+    public CommandResponse operation(String id) {
+        return commandExecutor.operation(id);
+    }
+
+    @Override
     public CompletableFuture<KeyReport> keys() {
         return commandExecutor.keys();
     }

@@ -131,7 +131,7 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
     }
 
     private SideFile before(long revision) {
-        return new SideFile(settings.dataDir().resolve("revision-" + revision + ".json"));
+        return new SideFile(settings.dataDir().resolve("undo-" + revision + ".json"));
     }
 
     /** The command that brings back the configuration from before the last change made here. */
@@ -142,6 +142,6 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
     /** Keeps a configuration for that command. */
     void keepForUndo(long revision, String text) throws DataDirException {
         before(revision).write(TextSanitizer.printableJson(new ConfigEdit(text).text()));
-        before(revision).keepNewest("revision-*.json", MAX_UNDOS);
+        before(revision).keepNewest("undo-*.json", MAX_UNDOS);
     }
 }

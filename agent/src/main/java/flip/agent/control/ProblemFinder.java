@@ -79,10 +79,10 @@ final class ProblemFinder {
     }
 
     private void addOrder(Constraint order) {
-        String sentence = ConfigReport.sentence(order);
+        String sentence = ConfigReport.sentence(order, agent.systems());
         switch (order.kind()) {
             case PAUSE -> add(Problem.of(ProblemCode.PAUSED, "NOTHING FAILS OVER: " + sentence));
-            case DRAIN, BAN, MOVE ->
+            case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
                     add(
                             Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
                                     .with("server", order.server()));

@@ -41,6 +41,11 @@ final class ProposalSubmitter {
                                         "this server has not joined a cluster yet: `flip status` says why"));
     }
 
+    /** The same, after a short wait for a document that is on its way. */
+    Agreed awaitAgreed() {
+        return await(it -> true).orElseGet(this::agreed);
+    }
+
     void requireAgreeable(ClusterSpec next) {
         Optional<String> refusal = cluster.whyNot(next);
         if (refusal.isPresent()) {
@@ -90,8 +95,7 @@ final class ProposalSubmitter {
                         ? ""
                         : ": " + now.clusterSpec().revision().sentence();
         return new CommandException(
-                CommandException.OVERTAKEN,
-                "another change came first, revision " + now.revision() + change);
+                CommandException.OVERTAKEN, "another change came first" + change);
     }
 
     private Optional<Agreed> await(Predicate<Agreed> wanted) {

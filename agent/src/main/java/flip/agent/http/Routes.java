@@ -54,6 +54,10 @@ final class Routes {
                 get("/v1/plan", READ, this::plan, "down", "up"),
                 get("/v1/explain", READ, this::explain, "system", "datum"),
                 post("/v1/orders", WRITE, this::execute),
+                get(
+                        "/v1/operations/{id}",
+                        WRITE,
+                        request -> Response.ok(service.operation(request.text("id")))),
                 get("/v1/config", SOCKET, request -> Response.ok(service.config())),
                 get("/v1/keys", SOCKET, request -> new Reply.Deferred(service.keys())),
                 get("/v1/tokens", SOCKET, request -> Response.ok(tokens.get())),
@@ -152,7 +156,8 @@ final class Routes {
     }
 
     private Response explain(Request request) {
-        return Response.ok(service.explain(request.text("system"), request.text("datum")));
+        return Response.ok(
+                service.explain(request.optional("system").orElse(""), request.text("datum")));
     }
 
     private Reply execute(Request request) {

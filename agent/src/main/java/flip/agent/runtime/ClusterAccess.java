@@ -10,6 +10,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.Move;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -53,6 +54,9 @@ public interface ClusterAccess {
 
     /** Servers that are up, and have not said that they act on the view of that epoch. */
     List<ServerId> behind(long epoch);
+
+    /** Servers that hold data with other settings than those in force. */
+    Set<ServerId> outdated();
 
     /** Sends a message about keys or validation, past the node. */
     void send(ServerId to, Message.Body body);

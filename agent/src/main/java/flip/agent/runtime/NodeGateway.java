@@ -15,6 +15,7 @@ import flip.systems.placement.Move;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -118,6 +119,11 @@ public final class NodeGateway implements ClusterAccess {
     @Override
     public List<ServerId> behind(long epoch) {
         return query(present -> present.node().node().status(present.node().now()).behind(epoch));
+    }
+
+    @Override
+    public Set<ServerId> outdated() {
+        return query(present -> present.node().status().outdatedServers());
     }
 
     @Override

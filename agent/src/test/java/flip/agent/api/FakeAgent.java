@@ -30,6 +30,11 @@ public interface FakeAgent extends AdminService {
     }
 
     @Override
+    default CommandResponse operation(String id) {
+        throw refusal();
+    }
+
+    @Override
     default CompletableFuture<KeyReport> keys() {
         throw refusal();
     }

@@ -71,6 +71,36 @@ class CommandsTest {
         assertThat(printed.toString()).contains("IllegalStateException").doesNotContain("\u001b");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "explain",
+                "drain",
+                "undrain",
+                "move",
+                "failback",
+                "ban",
+                "unban",
+                "pause",
+                "resume",
+                "drill",
+                "wait",
+                "apply",
+                "config",
+                "data add",
+                "data remove",
+                "server add",
+                "server remove",
+                "key add",
+                "key use",
+                "key remove",
+                "key list"
+            })
+    void aCommandForTheClusterHasJsonAndTheUsualHelp(String command) {
+        everyCommandIsExplainedWithAnExampleAndItsExitCodes(command);
+        assertThat(flip((command + " --help").split(" ")).out()).contains("--json");
+    }
+
     @Test
     void withoutACommandFlipShowsItsHelp() {
         Ended ended = flip();

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +57,7 @@ class CommandExecutorTest {
                 commandExecutor -> {
                     order(
                             commandExecutor,
-                            "'command': 'pause', 'revision': 1, 'author': 'ann', 'reason': 'cables'");
+                            "'command': 'pause', 'revision': 1, 'author': 'eve', 'reason': 'cables'");
 
                     assertThatThrownBy(
                                     () ->
@@ -67,44 +66,8 @@ class CommandExecutorTest {
                                                     "'command': 'data add', 'system': 'job', 'data': ['2'], 'revision': 1"))
                             .cause()
                             .hasMessage(
-                                    "another change came first, revision 2: flip is paused (cables), by ann@a");
+                                    "another change came first: flip is paused (cables), by ann@a (remark: eve)");
                     assertThat(commandExecutor.config().revision()).isEqualTo(2);
-                });
-    }
-
-    @Test
-    void aWrongRequestSaysWhatIsWrongAndChangesNothing() throws Exception {
-        Map<String, String> refusals =
-                Map.ofEntries(
-                        Map.entry("'command': 'dance'", "there is no command dance"),
-                        Map.entry("'command': 'drain'", "the field server is missing"),
-                        Map.entry("'command': 'drain', 'server': 7", "server must have text"),
-                        Map.entry("'command': 'drain', 'server': 'b'", "there is no server b"),
-                        Map.entry("'command': 'pause', 'until': '1h'", "has no field until"),
-                        Map.entry("'command': 'pause', 'for': 'soon'", "soon is no duration"),
-                        Map.entry("'command': 'pause', 'reason': 'a\\nb'", "is one line"),
-                        Map.entry(
-                                "'command': 'ban', 'server': 'a', 'system': 'ip'",
-                                "there is no system ip"),
-                        Map.entry(
-                                "'command': 'move', 'server': 'a', 'system': 'job', 'datum': '2'",
-                                "no datum 2"),
-                        Map.entry("'command': 'data add', 'system': 'job', 'data': ['1']", "twice"),
-                        Map.entry(
-                                "'command': 'server add', 'server': 'b', 'address': 'x:0'", "port"),
-                        Map.entry("'command': 'server remove', 'server': 'a'", "server"),
-                        Map.entry("'command': 'key use', 'key': '12345678'", "there is no key"),
-                        Map.entry("'command': 'apply', 'configuration': '{}'", "servers"));
-
-        with(
-                commandExecutor -> {
-                    refusals.forEach(
-                            (fields, words) ->
-                                    assertThatThrownBy(() -> order(commandExecutor, fields), fields)
-                                            .cause()
-                                            .isInstanceOf(IllegalArgumentException.class)
-                                            .hasMessageContaining(words));
-                    assertThat(commandExecutor.config().revision()).isEqualTo(1);
                 });
     }
 

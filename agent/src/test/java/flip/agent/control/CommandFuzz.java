@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import flip.agent.api.ApiJson;
+import flip.agent.api.BadRequestException;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
@@ -43,10 +44,7 @@ public final class CommandFuzz {
         } catch (IllegalArgumentException | CompletionException e) {
             Throwable refusal = e instanceof CompletionException ? e.getCause() : e;
             boolean isInWords =
-                    refusal instanceof CommandException
-                            || (refusal instanceof IllegalArgumentException
-                                    && refusal.getClass() == IllegalArgumentException.class
-                                    && refusal.getMessage() != null);
+                    refusal instanceof CommandException || refusal instanceof BadRequestException;
             if (!isInWords || !cluster.document.configuration().equals(before)) {
                 throw new AssertionError("no clean refusal of " + body, e);
             }

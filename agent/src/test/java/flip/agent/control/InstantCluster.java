@@ -1,5 +1,7 @@
 package flip.agent.control;
 
+import static org.awaitility.Awaitility.await;
+
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -50,6 +53,8 @@ final class InstantCluster implements ClusterAccess {
     final CommandExecutor commandExecutor;
     volatile ClusterSpec document;
     volatile List<NetworkPaths.LostPath> lostPaths = List.of();
+
+    volatile Set<ServerId> outdated = Set.of();
 
     /** Answers whether moves are complete. */
     volatile Predicate<List<Move>> arrival = moves -> true;
@@ -81,10 +86,18 @@ final class InstantCluster implements ClusterAccess {
 
     /** Gives an order. Its fields have apostrophes for quotes. */
     CommandResponse order(String fields) {
-        return commandExecutor
-                .execute(
-                        CommandRequest.of("{" + fields.replace('\'', '"') + "}"), new Caller("ann"))
-                .join();
+        CommandResponse first =
+                commandExecutor
+                        .execute(
+                                CommandRequest.of("{" + fields.replace('\'', '"') + "}"),
+                                new Caller("ann"))
+                        .join();
+        return first.operation().isEmpty()
+                ? first
+                : await().atMost(Duration.ofMinutes(1))
+                        .until(
+                                () -> commandExecutor.operation(first.operation()),
+                                it -> it.operation().isEmpty());
     }
 
     /** Has a server keep its present keys, whatever is agreed later. */
@@ -122,6 +135,11 @@ final class InstantCluster implements ClusterAccess {
     @Override
     public List<ServerId> behind(long epoch) {
         return behind.get();
+    }
+
+    @Override
+    public Set<ServerId> outdated() {
+        return outdated;
     }
 
     @Override

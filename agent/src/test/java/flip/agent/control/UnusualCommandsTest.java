@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.net.InetAddresses;
-import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.SharedSecrets;
@@ -44,9 +43,8 @@ class UnusualCommandsTest {
 
     @Test
     void theFirstOfTwoNewKeysIsKeptIfItsProposalWins() {
-        CommandRequest add = CommandRequest.of("{\"command\": \"key add\"}");
-        PlannedChange first = cluster.keys.add(add, cluster.now(), draft());
-        cluster.keys.add(add, cluster.now(), draft());
+        PlannedChange first = cluster.keys.add(false, cluster.now(), draft());
+        cluster.keys.add(false, cluster.now(), draft());
 
         cluster.document = first.draft().build("a test", "a key");
 
@@ -98,7 +96,8 @@ class UnusualCommandsTest {
                     throw new IllegalStateException("the agent ends");
                 };
 
-        CommandResponse answer = cluster.order("'command': 'drain', 'server': 'a'");
+        CommandResponse answer =
+                cluster.order("'command': 'drain', 'server': 'a', 'at_once': true");
 
         assertThat(answer.outcome()).isEqualTo(CommandResponse.DONE);
         assertThat(answer.complete()).isFalse();
@@ -112,7 +111,7 @@ class UnusualCommandsTest {
                         .map(CommandResponse.Moved::datum)
                         .toList();
         List<Move> awaited = new CopyOnWriteArrayList<>();
-        cluster.arrival = awaited::addAll;
+        cluster.arrival = moves -> moves.isEmpty() || awaited.addAll(moves);
 
         cluster.order("'command': 'drain', 'server': 'a', 'reason': 'again'");
 

@@ -8,6 +8,7 @@ import flip.systems.catalog.Constraint;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -19,6 +20,10 @@ final class RandomCommands {
 
     /** Longest {@code --for} of a constraint. */
     static final Duration MAX_LIFETIME = Duration.ofSeconds(10);
+
+    /** The orders of operators. The other kinds place data as a ban or a move does. */
+    private static final ImmutableList<Constraint.Kind> KINDS =
+            ImmutableList.copyOf(EnumSet.range(Constraint.Kind.DRAIN, Constraint.Kind.FAILBACK));
 
     private final Cluster cluster;
     private final ImmutableList<Server> all;
@@ -45,7 +50,7 @@ final class RandomCommands {
     }
 
     private DocumentDraft anyOrder(DocumentDraft draft) {
-        Constraint.Kind kind = any(List.of(Constraint.Kind.values()));
+        Constraint.Kind kind = any(KINDS);
         if (random.nextInt(3) == 0 || (kind == Constraint.Kind.PAUSE && random.nextBoolean())) {
             return draft.removeIf(it -> it.kind() == kind || it.kind() == Constraint.Kind.PAUSE);
         }
@@ -66,7 +71,8 @@ final class RandomCommands {
                     case BAN ->
                             new Constraint(
                                     kind, server, system.name(), any(List.of(group, "")), note);
-                    case MOVE -> new Constraint(kind, server, system.name(), group, note);
+                    case MOVE, DRAIN_STEP, DRILL ->
+                            new Constraint(kind, server, system.name(), group, note);
                     case PAUSE -> new Constraint(kind, "", "", "", note);
                     case FAILBACK ->
                             new Constraint(kind, "", any(List.of(system.name(), "")), "", note);

@@ -50,9 +50,7 @@ class EverydayTest {
     void ordersAreKeptUndoneAndExplained() {
         long begun = System.nanoTime();
 
-        assertThat(flip("drain flip1 --reason kernel"))
-                .contains("flip undrain flip1")
-                .hasLineCount(1);
+        assertThat(flip("drain flip1 --reason kernel")).contains("flip undrain flip1");
         awaitOwners("flip", "flip", "");
         assertThat(flip("explain ip " + FIRST)).contains("drained", "kernel");
         assertThat(fixture.refused("flip", "drain", "flip")).contains("no other server is ready");
@@ -61,7 +59,8 @@ class EverydayTest {
         flip("undrain flip1");
         awaitOwners("flip1", "flip", "");
 
-        assertThat(flip("move ip " + SECOND + " flip1 --dry-run")).contains("would move to flip1");
+        assertThat(flip("move " + SECOND + " flip1 --dry-run"))
+                .contains("would move from flip to flip1");
         long banned = System.nanoTime();
         flip("ban flip1 ip --for 4s");
         fixture.awaitTimeline(

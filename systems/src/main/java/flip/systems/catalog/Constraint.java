@@ -1,6 +1,7 @@
 package flip.systems.catalog;
 
 import flip.membership.protocol.ServerId;
+import java.util.Collection;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +28,14 @@ public record Constraint(Kind kind, String server, String system, String group, 
         /** No server runs a script, unless it must release its data. */
         PAUSE,
         /** Each server ends its wait for a failback, once. */
-        FAILBACK
+        FAILBACK,
+        /** A ban by which a rolling drain has moved one group. The drain ends it. */
+        DRAIN_STEP,
+        /**
+         * A short move that tests a stand-in. It overrides an operator's move, and leaves that in
+         * force.
+         */
+        DRILL
     }
 
     /**
@@ -63,7 +71,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
                 switch (kind) {
                     case DRAIN, PAUSE -> system.isEmpty() && group.isEmpty();
                     case BAN -> !system.isEmpty();
-                    case MOVE -> !system.isEmpty() && !group.isEmpty();
+                    case MOVE, DRAIN_STEP, DRILL -> !system.isEmpty() && !group.isEmpty();
                     case FAILBACK -> group.isEmpty();
                 };
         if (!fits || hasServer == server.isEmpty()) {
@@ -83,12 +91,22 @@ public record Constraint(Kind kind, String server, String system, String group, 
                                         || Character.getType(it) == Character.SURROGATE);
     }
 
+    /** Returns whether the order puts a group on its server. */
+    public boolean isMove() {
+        return kind == Kind.MOVE || kind == Kind.DRILL;
+    }
+
+    /** Returns whether the order is a drain of that server, or a step of one. */
+    public boolean drains(String id) {
+        return (kind == Kind.DRAIN || kind == Kind.DRAIN_STEP) && server.equals(id);
+    }
+
     /** Returns whether both are about the same thing, so that the later one replaces the other. */
     public boolean replaces(Constraint other) {
         return kind == other.kind
                 && system.equals(other.system)
                 && group.equals(other.group)
-                && (kind == Kind.MOVE || server.equals(other.server));
+                && (isMove() || server.equals(other.server));
     }
 
     /** Returns whether this order has a say in where the group is. */
@@ -99,14 +117,21 @@ public record Constraint(Kind kind, String server, String system, String group, 
     }
 
     /** The order as a statement, without its note. */
-    public String sentence() {
-        String what = system + (group.isEmpty() ? "" : "/" + group);
+    public String sentence(Collection<SystemSpec> systems) {
+        String what =
+                systems.stream()
+                        .filter(it -> it.name().equals(system))
+                        .map(it -> it.label(group))
+                        .findFirst()
+                        .orElse(system);
         return switch (kind) {
             case DRAIN -> server + " is drained";
             case BAN -> server + " is banned from " + what;
             case MOVE -> what + " is moved to " + server;
             case PAUSE -> "flip is paused";
             case FAILBACK -> (what.isEmpty() ? "everything" : what) + " goes home";
+            case DRAIN_STEP -> server + " is being drained of " + what;
+            case DRILL -> what + " is moved to " + server + " for a drill";
         };
     }
 }

@@ -35,11 +35,16 @@ public record DataGroup(
         this(name, data, preferred, ImmutableList.of(), ImmutableList.of());
     }
 
-    /** Server to which an operator has moved the group. */
+    /** Server to which an operator or a drill has moved the group. */
     public Optional<ServerId> movedTo() {
-        for (Constraint constraint : constraints) {
-            if (constraint.kind() == Constraint.Kind.MOVE) {
-                return Optional.of(new ServerId(constraint.server()));
+        return move().map(it -> new ServerId(it.server()));
+    }
+
+    /** The latest order that moves the group. */
+    public Optional<Constraint> move() {
+        for (int at = constraints.size() - 1; at >= 0; at--) {
+            if (constraints.get(at).isMove()) {
+                return Optional.of(constraints.get(at));
             }
         }
         return Optional.empty();
@@ -48,8 +53,7 @@ public record DataGroup(
     /** Order that keeps the group away from the server. */
     public Optional<Constraint> blockingConstraint(ServerId server) {
         for (Constraint constraint : constraints) {
-            if (constraint.kind() != Constraint.Kind.MOVE
-                    && constraint.server().equals(server.value())) {
+            if (!constraint.isMove() && constraint.server().equals(server.value())) {
                 return Optional.of(constraint);
             }
         }

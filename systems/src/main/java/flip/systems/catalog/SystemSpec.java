@@ -84,6 +84,24 @@ public record SystemSpec(
                 .findFirst();
     }
 
+    /**
+     * Name by which an operator knows a group. The group of a singleton goes by its first datum.
+     */
+    public String displayName(String group) {
+        return groupOf(group)
+                .filter(it -> kind == Kind.SINGLETON)
+                .map(it -> it.data().get(0).id())
+                .orElse(group);
+    }
+
+    /**
+     * A group as messages name it, such as ip/10.0.0.50. The empty name stands for the whole
+     * system.
+     */
+    public String label(String group) {
+        return group.isEmpty() ? name : name + "/" + displayName(group);
+    }
+
     /** The same system with another supervision. */
     public SystemSpec with(Supervision other) {
         return with(groups, other);

@@ -1,6 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
@@ -18,6 +19,7 @@ import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -99,14 +101,16 @@ public final class DocumentDraft {
         constraints.removeIf(constraint::replaces);
         constraints.add(constraint);
         given.add(constraint);
-        if (constraint.kind() == Constraint.Kind.DRAIN && inForce.revision().isPaused()) {
+        if ((constraint.kind() == Constraint.Kind.DRAIN
+                        || constraint.kind() == Constraint.Kind.DRILL)
+                && inForce.revision().isPaused()) {
             throw new IllegalArgumentException(
                     "flip is paused, so nothing would move: first run `flip resume`");
         }
         if (constraint.kind() == Constraint.Kind.FAILBACK) {
             failbacks =
                     system -> constraint.system().isEmpty() || constraint.system().equals(system);
-            removeIf(it -> it.kind() == Constraint.Kind.MOVE && failbacks.test(it.system()));
+            removeIf(it -> it.isMove() && failbacks.test(it.system()));
         }
         return this;
     }
@@ -151,7 +155,7 @@ public final class DocumentDraft {
                             + "; its servers are "
                             + spec.servers());
         }
-        return constraint.kind() == Constraint.Kind.MOVE && spec.kind() == SystemSpec.Kind.REPLICATE
+        return constraint.isMove() && spec.kind() == SystemSpec.Kind.REPLICATE
                 ? Optional.of(
                         "system "
                                 + spec.name()
@@ -180,7 +184,9 @@ public final class DocumentDraft {
                         file,
                         number,
                         revision,
-                        Balancer.after(inForce, undealt, view, failbacks)::of);
+                        isOnlyDrill()
+                                ? (spec, group) -> group.preferenceList()
+                                : Balancer.after(inForce, undealt, view, failbacks)::of);
         for (Constraint constraint : constraints) {
             if (given.contains(constraint)) {
                 requireEffect(constraint, next);
@@ -190,6 +196,19 @@ public final class DocumentDraft {
             requireHoldersStay(next);
         }
         return next;
+    }
+
+    /**
+     * The start and the end of a drill keep all stand-ins, so that the group returns to its owner.
+     */
+    private boolean isOnlyDrill() {
+        Set<Constraint> changed =
+                Sets.symmetricDifference(
+                        ImmutableSet.copyOf(constraints),
+                        ImmutableSet.copyOf(inForce.revision().constraints()));
+        return !changed.isEmpty()
+                && changed.stream().allMatch(it -> it.kind() == Constraint.Kind.DRILL)
+                && file.equals(inForce);
     }
 
     /** A removed server releases its data even in a pause, and nobody would take them. */
@@ -206,16 +225,14 @@ public final class DocumentDraft {
 
     private void requireEffect(Constraint constraint, ClusterSpec next) {
         SystemSpec spec = next.systems().get(constraint.system());
-        if (constraint.kind() == Constraint.Kind.MOVE && spec != null) {
+        if (constraint.isMove() && spec != null) {
             ServerId to = new ServerId(constraint.server());
             DataGroup group = group(spec, constraint).orElseThrow();
             if (!new Placement(spec, view).eligible(group).contains(to)) {
                 throw new IllegalArgumentException(
                         to
                                 + " cannot take "
-                                + spec.name()
-                                + "/"
-                                + group.name()
+                                + spec.label(group.name())
                                 + " now, because it is "
                                 + Placement.obstacle(spec, view, to, group)
                                         .orElse("not known to be fit"));

@@ -5,10 +5,13 @@ import com.google.common.collect.Sets;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -19,6 +22,17 @@ import java.util.TreeSet;
  * @param to empty for a datum that is removed, or goes to no server
  */
 public record Move(DatumName datum, ImmutableList<ServerId> from, ImmutableList<ServerId> to) {
+    /** Returns whether the datum leaves all its owners for others. */
+    public boolean isHandover() {
+        return !from.isEmpty() && !to.isEmpty() && Collections.disjoint(from, to);
+    }
+
+    /** Group of the datum, which that document must have. */
+    public DataGroupName group(ClusterSpec document) {
+        SystemSpec spec = Objects.requireNonNull(document.systems().get(datum.system()));
+        return new DataGroupName(spec.name(), spec.groupOf(datum.datum()).orElseThrow().name());
+    }
+
     /** All moves from one document and view to another, by system and datum. */
     public static ImmutableList<Move> between(
             ClusterSpec before, View view, ClusterSpec after, View later) {

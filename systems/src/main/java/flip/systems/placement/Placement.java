@@ -12,8 +12,8 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.membership.wire.Wire;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.util.Comparator;
 import java.util.List;
@@ -80,6 +80,24 @@ public final class Placement {
                 .collect(ImmutableList.toImmutableList());
     }
 
+    /**
+     * Handover of a group from its owner to the next server that is as fit; empty if there is none.
+     */
+    public static ImmutableList<Move> toStandIn(SystemSpec spec, View view, DataGroup group) {
+        ImmutableList<ServerId> eligible = new Placement(spec, view).eligible(group);
+        ImmutableList<ServerId> order = only(candidates(spec, group), eligible::contains);
+        return spec.kind() == SystemSpec.Kind.REPLICATE || order.size() < 2
+                ? ImmutableList.of()
+                : group.data().stream()
+                        .map(
+                                it ->
+                                        new Move(
+                                                new DatumName(spec.name(), it.id()),
+                                                order.subList(0, 1),
+                                                order.subList(1, 2)))
+                        .collect(ImmutableList.toImmutableList());
+    }
+
     /** What keeps the group away from a server, to follow "X is"; empty if nothing does. */
     public static Optional<String> obstacle(
             SystemSpec spec, View view, ServerId server, DataGroup group) {
@@ -92,7 +110,7 @@ public final class Placement {
         }
         if (group.blockingConstraint(server).isPresent()) {
             return group.blockingConstraint(server)
-                    .map(it -> it.kind() == Constraint.Kind.DRAIN ? "drained" : "banned");
+                    .map(it -> it.drains(server.value()) ? "drained" : "banned");
         }
         return switch (view.fitness(server, spec.name())) {
             case UNFIT, RISING -> Optional.of("unfit");

@@ -1,5 +1,6 @@
 package flip.agent.cli.cluster;
 
+import flip.agent.api.AdminCommand;
 import flip.agent.api.CommandResponse;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
@@ -10,7 +11,6 @@ import flip.membership.protocol.ServerId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,9 +38,8 @@ final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException, IOException {
-        Map<String, Object> request =
-                CommandClient.request("apply", "configuration", clusterPart());
-        CommandResponse preview = client.send(request, true);
+        AdminCommand command = new AdminCommand.Apply(clusterPart());
+        CommandResponse preview = client.preview(command);
         if (client.isDryRun()) {
             return client.print(preview);
         }
@@ -49,8 +48,7 @@ final class ApplyCommand implements Callable<Integer> {
             consent.require("Apply this?");
         }
         // What the operator has seen is applied, or nothing.
-        request.put("revision", preview.revision());
-        return client.print(client.send(request, false));
+        return client.run(command, preview);
     }
 
     /** Reads the file here, so that no key leaves it, and each error has its line. */

@@ -1,6 +1,9 @@
 package flip.agent.cli.cluster;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.AdminCommand;
 import flip.agent.api.ApiJson;
+import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
@@ -9,10 +12,11 @@ import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import java.io.PrintWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,6 +32,8 @@ import picocli.CommandLine.Spec;
             "3:No agent answers."
         })
 final class CommandClient {
+    private static final Duration POLL_PERIOD = Duration.ofMillis(200);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
@@ -39,18 +45,12 @@ final class CommandClient {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    /** Makes a request. Names and values of its fields come in turn. */
-    static Map<String, Object> request(String command, Object... fields) {
-        Map<String, Object> request = new TreeMap<>();
-        request.put("command", command);
-        request.put(
-                "author",
-                Optional.ofNullable(System.getenv("SUDO_USER"))
-                        .orElse(System.getProperty("user.name")));
-        for (int at = 0; at < fields.length; at += 2) {
-            request.put(fields[at].toString(), fields[at + 1]);
-        }
-        return request;
+    AdminClient agent() {
+        return client;
+    }
+
+    boolean isJson() {
+        return json;
     }
 
     boolean isDryRun() {
@@ -58,14 +58,56 @@ final class CommandClient {
     }
 
     /** Carries a command out, prints the answer, and returns the exit code. */
-    int run(String command, Object... fields) throws CliException {
-        return print(send(request(command, fields), dryRun));
+    int run(AdminCommand command) throws CliException {
+        return print(send(command, Optional.empty(), dryRun));
     }
 
-    CommandResponse send(Map<String, Object> request, boolean isPreview) throws CliException {
-        Map<String, Object> whole = new TreeMap<>(request);
-        whole.put("dry_run", isPreview);
-        AdminClient.Response answer = client.post("/v1/orders", ApiJson.write(whole));
+    /** The same, unless another change has come since the preview. */
+    int run(AdminCommand command, CommandResponse preview) throws CliException {
+        return print(send(command, Optional.of(preview.revision()), false));
+    }
+
+    CommandResponse preview(AdminCommand command) throws CliException {
+        return send(command, Optional.empty(), true);
+    }
+
+    /** Sends a command, and returns its final answer. Progress goes to the standard error. */
+    CommandResponse send(AdminCommand command, Optional<Long> revision, boolean isPreview)
+            throws CliException {
+        String user =
+                Optional.ofNullable(System.getenv("SUDO_USER"))
+                        .orElse(System.getProperty("user.name"));
+        CommandResponse answer =
+                read(
+                        client.post(
+                                "/v1/orders",
+                                new CommandRequest(command, user, revision, isPreview).toJson()));
+        String shown = "";
+        while (!answer.operation().isEmpty()) {
+            if (!json && !answer.message().equals(shown)) {
+                shown = answer.message();
+                err().println(shown);
+                err().flush();
+            }
+            Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
+            answer = read(poll(answer.operation()));
+        }
+        return answer;
+    }
+
+    private AdminClient.Response poll(String operation) throws CliException {
+        try {
+            return client.get(
+                    "/v1/operations/" + URLEncoder.encode(operation, StandardCharsets.UTF_8));
+        } catch (CliException e) {
+            throw new CliException(
+                    ExitCode.UNFINISHED,
+                    e.getMessage()
+                            + "\nthe command has begun: `flip status` on another server shows how far it got");
+        }
+    }
+
+    private CommandResponse read(AdminClient.Response answer) throws CliException {
         if (answer.isOk()) {
             return answer.as(text -> ApiJson.read(text, CommandResponse.class));
         }

@@ -1,6 +1,8 @@
 package flip.agent.cli.cluster;
 
+import flip.agent.api.AdminCommand;
 import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,6 +26,8 @@ public final class ConstraintCommands {
                 new Unban(),
                 new Pause(),
                 new Resume(),
+                new DrillCommand(in),
+                new WaitCommand(),
                 new DataCommand(),
                 ServerCommand.create(in),
                 new ApplyCommand(in),
@@ -43,7 +47,7 @@ public final class ConstraintCommands {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("undrain", "server", server);
+            return client.run(new AdminCommand.Undrain(server));
         }
     }
 
@@ -53,19 +57,14 @@ public final class ConstraintCommands {
                 "Moves one address to another server, and keeps it there.",
                 "It still fails over when that server fails, and returns when that is back. `flip failback` ends this."
             },
-            footer = {"  flip move ip 10.0.0.50 web2", "  flip move ip 10.0.0.50 web2 --for 1h"})
+            footer = {"  flip move 10.0.0.50 web2", "  flip move ip 10.0.0.50 web2 --for 1h"})
     static final class Move implements Callable<Integer> {
-        @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
-        private String system = "";
-
         @Parameters(
-                index = "1",
-                paramLabel = "DATUM",
-                description = "The address or job. Its whole group goes with it.")
-        private String datum = "";
-
-        @Parameters(index = "2", paramLabel = "ID", description = "The server that gets it.")
-        private String server = "";
+                paramLabel = "[SYSTEM] DATUM ID",
+                hideParamSyntax = true,
+                description =
+                        "The address or job, and the server that gets it with its whole group. Name the system if several have that datum.")
+        private List<String> words = List.of();
 
         @Mixin private ConstraintOptions note = new ConstraintOptions();
 
@@ -73,18 +72,18 @@ public final class ConstraintCommands {
 
         @Override
         public Integer call() throws CliException {
+            if (words.size() < 2 || words.size() > 3) {
+                throw new CliException(
+                        ExitCode.USAGE,
+                        "name an address or job, and a server: flip move 10.0.0.50 web2");
+            }
             return client.run(
-                    "move",
-                    "system",
-                    system,
-                    "datum",
-                    datum,
-                    "server",
-                    server,
-                    "for",
-                    note.length,
-                    "reason",
-                    note.reason);
+                    new AdminCommand.Move(
+                            words.size() == 3 ? words.get(0) : "",
+                            words.get(words.size() - 2),
+                            words.get(words.size() - 1),
+                            note.length,
+                            note.reason));
         }
     }
 
@@ -94,13 +93,14 @@ public final class ConstraintCommands {
                 "Sends addresses back to their home servers.",
                 "It ends each `flip move`. Without a datum, it also ends the waits for a failback, forgives failed scripts, and evens out the servers."
             },
-            footer = {"  flip failback --dry-run", "  flip failback ip 10.0.0.50"})
+            footer = {"  flip failback --dry-run", "  flip failback 10.0.0.50"})
     static final class Failback implements Callable<Integer> {
         @Parameters(
                 index = "0",
                 arity = "0..1",
                 paramLabel = "SYSTEM",
-                description = "The system, such as ip.")
+                description =
+                        "The system, such as ip. A datum that only one system has needs none.")
         private String system = "";
 
         @Parameters(
@@ -114,7 +114,7 @@ public final class ConstraintCommands {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("failback", "system", system, "datum", datum);
+            return client.run(new AdminCommand.Failback(system, datum));
         }
     }
 
@@ -124,12 +124,16 @@ public final class ConstraintCommands {
                 "Keeps a system, or one address, away from a server.",
                 "That holds even when no other server is left."
             },
-            footer = {"  flip ban web1 ip 10.0.0.50 --for 10m"})
+            footer = {"  flip ban web1 10.0.0.50 --for 10m"})
     static final class Ban implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "ID", description = "The server.")
         private String server = "";
 
-        @Parameters(index = "1", paramLabel = "SYSTEM", description = "The system, such as ip.")
+        @Parameters(
+                index = "1",
+                paramLabel = "SYSTEM",
+                description =
+                        "The system, such as ip. A datum that only one system has needs none.")
         private String system = "";
 
         @Parameters(
@@ -146,17 +150,7 @@ public final class ConstraintCommands {
         @Override
         public Integer call() throws CliException {
             return client.run(
-                    "ban",
-                    "server",
-                    server,
-                    "system",
-                    system,
-                    "datum",
-                    datum,
-                    "for",
-                    note.length,
-                    "reason",
-                    note.reason);
+                    new AdminCommand.Ban(server, system, datum, note.length, note.reason));
         }
     }
 
@@ -171,7 +165,11 @@ public final class ConstraintCommands {
         @Parameters(index = "0", paramLabel = "ID", description = "The server.")
         private String server = "";
 
-        @Parameters(index = "1", paramLabel = "SYSTEM", description = "The system, such as ip.")
+        @Parameters(
+                index = "1",
+                paramLabel = "SYSTEM",
+                description =
+                        "The system, such as ip. A datum that only one system has needs none.")
         private String system = "";
 
         @Parameters(
@@ -185,7 +183,7 @@ public final class ConstraintCommands {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("unban", "server", server, "system", system, "datum", datum);
+            return client.run(new AdminCommand.Unban(server, system, datum));
         }
     }
 
@@ -203,7 +201,7 @@ public final class ConstraintCommands {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("pause", "for", note.length, "reason", note.reason);
+            return client.run(new AdminCommand.Pause(note.length, note.reason));
         }
     }
 
@@ -217,7 +215,7 @@ public final class ConstraintCommands {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("resume");
+            return client.run(new AdminCommand.Resume());
         }
     }
 }

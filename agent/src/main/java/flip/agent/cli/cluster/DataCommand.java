@@ -1,5 +1,6 @@
 package flip.agent.cli.cluster;
 
+import flip.agent.api.AdminCommand;
 import flip.agent.cli.common.CliException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -38,7 +39,7 @@ final class DataCommand {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("data add", "system", system, "data", data);
+            return client.run(new AdminCommand.AddData(system, data));
         }
     }
 
@@ -61,7 +62,7 @@ final class DataCommand {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("data remove", "system", system, "data", data);
+            return client.run(new AdminCommand.RemoveData(system, data));
         }
     }
 }

@@ -2,6 +2,7 @@ package flip.agent.cli.cluster;
 
 import flip.agent.api.Explanation;
 import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
@@ -26,18 +27,24 @@ import picocli.CommandLine.Parameters;
             "1:There is no such system or datum.",
             "3:No agent answers."
         },
-        footer = "  flip explain ip 10.0.0.50")
+        footer = "  flip explain 10.0.0.50")
 final class ExplainCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
-    private String system = "";
-
-    @Parameters(index = "1", paramLabel = "DATUM", description = "The address or job.")
-    private String datum = "";
+    @Parameters(
+            paramLabel = "[SYSTEM] DATUM",
+            hideParamSyntax = true,
+            description = "The address or job. Name the system if several have that datum.")
+    private List<String> words = List.of();
 
     @Mixin private QueryCommand question = new QueryCommand();
 
     @Override
     public Integer call() throws CliException {
+        if (words.isEmpty() || words.size() > 2) {
+            throw new CliException(
+                    ExitCode.USAGE, "name one address or job: flip explain 10.0.0.50");
+        }
+        String system = words.size() == 2 ? words.get(0) : "";
+        String datum = words.get(words.size() - 1);
         String path =
                 "/v1/explain?system="
                         + URLEncoder.encode(system, StandardCharsets.UTF_8)

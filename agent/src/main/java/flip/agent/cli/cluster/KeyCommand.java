@@ -1,5 +1,6 @@
 package flip.agent.cli.cluster;
 
+import flip.agent.api.AdminCommand;
 import flip.agent.api.KeyReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.Table;
@@ -40,7 +41,7 @@ final class KeyCommand {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("key add");
+            return client.run(new AdminCommand.AddKey());
         }
     }
 
@@ -65,7 +66,7 @@ final class KeyCommand {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("key use", "key", key, "without", without);
+            return client.run(new AdminCommand.UseKey(key, without));
         }
     }
 
@@ -90,7 +91,7 @@ final class KeyCommand {
 
         @Override
         public Integer call() throws CliException {
-            return client.run("key remove", "key", key, "without", without);
+            return client.run(new AdminCommand.RemoveKey(key, without));
         }
     }
 

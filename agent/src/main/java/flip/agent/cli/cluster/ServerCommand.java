@@ -1,11 +1,11 @@
 package flip.agent.cli.cluster;
 
+import flip.agent.api.AdminCommand;
 import flip.agent.api.CommandResponse;
 import flip.agent.cli.common.CliException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,17 +68,7 @@ final class ServerCommand {
         @Override
         public Integer call() throws CliException {
             return client.run(
-                    "server add",
-                    "server",
-                    server,
-                    "address",
-                    address,
-                    "systems",
-                    systems,
-                    "arbiter",
-                    arbiter,
-                    "no_vote",
-                    noVote);
+                    new AdminCommand.AddServer(server, address, systems, arbiter, noVote));
         }
     }
 
@@ -103,8 +93,8 @@ final class ServerCommand {
 
         @Override
         public Integer call() throws CliException, IOException {
-            Map<String, Object> request = CommandClient.request("server remove", "server", server);
-            CommandResponse preview = client.send(request, true);
+            AdminCommand command = new AdminCommand.RemoveServer(server);
+            CommandResponse preview = client.preview(command);
             if (client.isDryRun()) {
                 return client.print(preview);
             }
@@ -112,8 +102,7 @@ final class ServerCommand {
                 client.printPreview(preview);
                 consent.require("Remove " + server + "?");
             }
-            request.put("revision", preview.revision());
-            return client.print(client.send(request, false));
+            return client.run(command, preview);
         }
     }
 }

@@ -1,0 +1,92 @@
+package flip.agent.api;
+
+import com.google.gson.annotations.SerializedName;
+import java.util.List;
+
+/**
+ * What an operator asks of the cluster. A text that was not given is empty. A {@code duration} is
+ * written as in the configuration, such as 10m. {@link Selection} reads {@code system} and {@code
+ * datum}.
+ */
+public sealed interface AdminCommand {
+    /** A command that only decides where data are. The admin token may give it over TCP. */
+    sealed interface Order extends AdminCommand {}
+
+    /** A step of a key rotation. */
+    sealed interface KeyChange extends AdminCommand {
+        /** Servers that the step may cut off. */
+        List<String> without();
+    }
+
+    /** Empties a server. */
+    record Drain(
+            String server, boolean atOnce, @SerializedName("for") String duration, String reason)
+            implements Order {}
+
+    /** Ends a drain, also one that is under way. */
+    record Undrain(String server) implements Order {}
+
+    /** Keeps a datum on a server. */
+    record Move(
+            String system,
+            String datum,
+            String server,
+            @SerializedName("for") String duration,
+            String reason)
+            implements Order {}
+
+    /** Sends data home. */
+    record Failback(String system, String datum) implements Order {}
+
+    /** Keeps a system or a datum away from a server. */
+    record Ban(
+            String server,
+            String system,
+            String datum,
+            @SerializedName("for") String duration,
+            String reason)
+            implements Order {}
+
+    /** Ends a ban. Without a datum, ends all bans of the server from that system. */
+    record Unban(String server, String system, String datum) implements Order {}
+
+    /** Stops all scripts and failovers. */
+    record Pause(@SerializedName("for") String duration, String reason) implements Order {}
+
+    /** Ends the pause. */
+    record Resume() implements Order {}
+
+    /** Moves a datum to its stand-in and back. Only a dry run may lack the datum. */
+    record Drill(String system, String datum) implements Order {}
+
+    /** Replaces the configuration with this text. */
+    record Apply(String configuration) implements AdminCommand {}
+
+    /** Adds a server. Without systems it carries all, unless it is an arbiter. */
+    record AddServer(
+            String server, String address, List<String> systems, boolean arbiter, boolean noVote)
+            implements AdminCommand {}
+
+    /** Removes a server. */
+    record RemoveServer(String server) implements AdminCommand {}
+
+    /** Adds data to a system. */
+    record AddData(String system, List<String> data) implements AdminCommand {}
+
+    /** Removes data from a system. */
+    record RemoveData(String system, List<String> data) implements AdminCommand {}
+
+    /** Makes a key that all servers accept. */
+    record AddKey() implements KeyChange {
+        @Override
+        public List<String> without() {
+            return List.of();
+        }
+    }
+
+    /** Has all servers encrypt with a key. */
+    record UseKey(String key, List<String> without) implements KeyChange {}
+
+    /** Has all servers forget a key. */
+    record RemoveKey(String key, List<String> without) implements KeyChange {}
+}

@@ -1,0 +1,110 @@
+package flip.agent.api;
+
+import com.google.common.collect.Lists;
+import flip.agent.os.IpAddress;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.SystemSpec;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The system, or the group of it, that a request names.
+ *
+ * @param group name of the group; empty for the whole system
+ */
+public record Selection(SystemSpec spec, String group) {
+    /**
+     * Finds what a request names. A datum needs no system if only one system has it. It may then
+     * stand in either field, because a command line cannot tell the two apart.
+     *
+     * @throws BadRequestException when nothing has that name, or several things
+     */
+    public static Selection of(ClusterSpec document, String system, String datum) {
+        Collection<SystemSpec> all = document.systems().values();
+        if (!datum.isEmpty()) {
+            return system.isEmpty()
+                    ? only(find(all, datum), datum, "there is")
+                    : only(
+                            find(List.of(system(document, system)), datum),
+                            datum,
+                            "system " + system + " has");
+        }
+        if (system.isEmpty()) {
+            throw BadRequestException.missing("system");
+        }
+        return document.systems().containsKey(system) || find(all, system).isEmpty()
+                ? new Selection(system(document, system), "")
+                : of(document, "", system);
+    }
+
+    /** Finds a system, or refuses with the names of all. */
+    public static SystemSpec system(ClusterSpec document, String name) {
+        SystemSpec spec = document.systems().get(name);
+        if (spec == null) {
+            throw new BadRequestException(
+                    "system",
+                    "there is no system "
+                            + name
+                            + "; the systems are "
+                            + document.systems().keySet());
+        }
+        return spec;
+    }
+
+    /** Returns whether a name is the id of a datum, or its address without the prefix length. */
+    public static boolean matches(String name, String id) {
+        return id.equals(name) || (id.startsWith(name + "/") && IpAddress.ofDatum(id).isPresent());
+    }
+
+    private static List<Selection> find(Collection<SystemSpec> systems, String datum) {
+        List<Selection> found = new ArrayList<>();
+        Predicate<DataGroup> hasIt =
+                group -> group.data().stream().anyMatch(it -> matches(datum, it.id()));
+        for (SystemSpec spec : systems) {
+            spec.groupOf(datum)
+                    .or(() -> spec.groups().stream().filter(hasIt).findFirst())
+                    .ifPresent(it -> found.add(new Selection(spec, it.name())));
+        }
+        return found;
+    }
+
+    private static Selection only(List<Selection> found, String datum, String where) {
+        if (found.isEmpty()) {
+            throw new BadRequestException(
+                    "datum", where + " no datum " + datum + "; `flip status` lists them");
+        }
+        if (found.size() > 1) {
+            throw new BadRequestException(
+                    "system",
+                    "several systems have "
+                            + datum
+                            + ": name one of "
+                            + Lists.transform(found, Selection::systemName));
+        }
+        return found.get(0);
+    }
+
+    public String systemName() {
+        return spec.name();
+    }
+
+    /** The selected groups. */
+    public List<DataGroup> groups() {
+        return spec.groups().stream()
+                .filter(it -> group.isEmpty() || it.name().equals(group))
+                .toList();
+    }
+
+    /** The group as an argument of a command; empty for the whole system. */
+    public String datum() {
+        return spec.displayName(group);
+    }
+
+    /** The selection as messages name it. */
+    public String label() {
+        return spec.label(group);
+    }
+}

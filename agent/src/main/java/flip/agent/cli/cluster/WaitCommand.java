@@ -1,0 +1,179 @@
+package flip.agent.cli.cluster;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.Selection;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DatumReport;
+import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
+import flip.agent.config.Durations;
+import flip.agent.config.json.Json;
+import flip.agent.config.json.SourcePosition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Waits for a state of the cluster. */
+@Command(
+        name = "wait",
+        description = {
+            "Waits until all is healthy, or an address is on a server.",
+            "It is for deployment scripts, and also waits for an agent that is starting. All conditions must hold at the same time."
+        },
+        exitCodeList = {
+            "0:The conditions hold.",
+            "1:There is no such datum or server.",
+            "2:The time is over.",
+            "3:The time is over, and no agent answers."
+        },
+        footer = {"  flip wait --healthy --timeout 2m", "  flip wait --owner 10.0.0.50 web2"})
+final class WaitCommand implements Callable<Integer> {
+    private static final Duration POLL_PERIOD = Duration.ofMillis(200);
+
+    /** The output of {@code --json}. */
+    private record Result(boolean met, long waitedMs, String message) {}
+
+    /** A condition, and the present state in words. */
+    private record State(boolean met, String text) {}
+
+    @Option(names = "--healthy", description = "Until `flip status` says healthy.")
+    private boolean healthy;
+
+    @Option(
+            names = "--owner",
+            arity = "2",
+            paramLabel = "DATUM SERVER",
+            hideParamSyntax = true,
+            description =
+                    "Until the server holds that address or job. Write SYSTEM/DATUM if several systems have it. Repeat it for more.")
+    private List<String> owners = List.of();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "Give up after this time (60s). With 0s it looks once.")
+    private String timeout = "60s";
+
+    @Mixin private QueryCommand question = new QueryCommand();
+
+    @Override
+    public Integer call() throws CliException {
+        if (!healthy && owners.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE, "say what to wait for: --healthy, or --owner DATUM SERVER");
+        }
+        Optional<Duration> limit = Durations.of(new Json.TextNode(SourcePosition.WHOLE, timeout));
+        if (limit.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--timeout " + timeout + " is no duration: write 30s, 10m or 2h");
+        }
+        Stopwatch watch = Stopwatch.createStarted();
+        while (true) {
+            State state;
+            int code = ExitCode.UNFINISHED;
+            try {
+                state = check(question.client().status());
+            } catch (CliException e) {
+                if (e.exitCode() != ExitCode.NO_AGENT) {
+                    throw e;
+                }
+                state = new State(false, String.valueOf(e.getMessage()));
+                code = ExitCode.NO_AGENT;
+            }
+            Result result = new Result(state.met(), watch.elapsed().toMillis(), state.text());
+            if (state.met()) {
+                return question.print(result, List.of(state.text()));
+            }
+            if (watch.elapsed().compareTo(limit.get()) >= 0) {
+                question.print(result, List.of());
+                throw new CliException(code, "gave up after " + timeout + ": " + state.text());
+            }
+            Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
+        }
+    }
+
+    private State check(StatusReport report) throws CliException {
+        List<State> states = new ArrayList<>();
+        if (healthy) {
+            String why =
+                    report.problems().stream()
+                            .findFirst()
+                            .map(it -> ": " + it.message())
+                            .orElse("");
+            states.add(
+                    new State(
+                            report.health() == StatusReport.Health.HEALTHY,
+                            "the cluster is " + Ascii.toLowerCase(report.health().name()) + why));
+        }
+        for (List<String> pair : Lists.partition(owners, 2)) {
+            states.add(owner(report, pair.get(0), pair.get(1)));
+        }
+        return states.stream()
+                .filter(it -> !it.met())
+                .findFirst()
+                .orElse(new State(true, String.join("; ", Lists.transform(states, State::text))));
+    }
+
+    private static State owner(StatusReport report, String name, String server)
+            throws CliException {
+        // Without a lease, even the names may be those of an old configuration.
+        if (!report.lease().held()) {
+            return new State(
+                    false, report.server() + " has no lease, so it cannot tell who holds " + name);
+        }
+        if (!report.servers().containsKey(server)) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "there is no server "
+                            + server
+                            + "; the servers are "
+                            + report.servers().keySet());
+        }
+        DatumReport datum = find(report, name);
+        boolean isHeld = datum.held().contains(server);
+        if (isHeld && !datum.intended().contains(server)) {
+            return new State(false, name + " is leaving " + server);
+        }
+        return new State(
+                isHeld,
+                datum.held().isEmpty()
+                        ? "no server is known to hold " + name
+                        : name + " is on " + String.join(", ", datum.held()));
+    }
+
+    private static DatumReport find(StatusReport report, String name) throws CliException {
+        Map<String, DatumReport> found = new TreeMap<>();
+        report.systems()
+                .forEach(
+                        (system, content) -> {
+                            String bare =
+                                    name.startsWith(system + "/")
+                                            ? name.substring(system.length() + 1)
+                                            : name;
+                            Maps.filterKeys(
+                                            content.data(),
+                                            id -> id.equals(name) || Selection.matches(bare, id))
+                                    .forEach((id, datum) -> found.put(system + "/" + id, datum));
+                        });
+        if (found.size() != 1) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    found.isEmpty()
+                            ? "there is no datum " + name + "; `flip status` lists them"
+                            : "several systems have " + name + ": write one of " + found.keySet());
+        }
+        return found.values().iterator().next();
+    }
+}

@@ -1,0 +1,111 @@
+package flip.agent.control;
+
+import com.google.common.collect.Lists;
+import flip.agent.api.CommandResponse;
+import flip.agent.api.Resource;
+import flip.agent.config.ConfigDifferences;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Move;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Describes moves for the answer of a command. */
+final class MoveText {
+    /** Most data that are named. More are counted. */
+    private static final int MAX_NAMED = 3;
+
+    private MoveText() {}
+
+    /**
+     * A clause such as "10.0.0.50 moved from web1 to web2"; empty if no server gets anything.
+     *
+     * @param move the verb if the data leave a server
+     * @param go the verb if they do not
+     */
+    static Optional<String> of(List<Move> moves, ClusterSpec document, String move, String go) {
+        List<Move> gains = moves.stream().filter(it -> !it.from().containsAll(it.to())).toList();
+        if (gains.isEmpty()) {
+            return Optional.empty();
+        }
+        String what =
+                gains.size() <= MAX_NAMED
+                        ? String.join(", ", Lists.transform(gains, it -> it.datum().datum()))
+                        : gains.size() + " " + plural(gains, document);
+        String verb =
+                gains.stream().allMatch(Move::isHandover)
+                        ? move + " from " + names(gains.stream().flatMap(it -> it.from().stream()))
+                        : go;
+        return Optional.of(
+                what
+                        + " "
+                        + verb
+                        + " to "
+                        + names(
+                                gains.stream()
+                                        .flatMap(
+                                                it ->
+                                                        it.to().stream()
+                                                                .filter(
+                                                                        to ->
+                                                                                !it.from()
+                                                                                        .contains(
+                                                                                                to)))));
+    }
+
+    private static String plural(List<Move> moves, ClusterSpec document) {
+        List<Resource> kinds =
+                document.systems().values().stream()
+                        .filter(
+                                spec ->
+                                        moves.stream()
+                                                .anyMatch(
+                                                        it ->
+                                                                it.datum()
+                                                                        .system()
+                                                                        .equals(spec.name())))
+                        .map(Resource::of)
+                        .distinct()
+                        .toList();
+        if (kinds.contains(Resource.DATUM)) {
+            return "data";
+        }
+        return String.join(
+                " and ", Lists.transform(kinds, it -> it == Resource.JOB ? "jobs" : "addresses"));
+    }
+
+    private static String names(Stream<ServerId> servers) {
+        return ConfigDifferences.sentence(
+                servers.map(ServerId::value).distinct().sorted().toList());
+    }
+
+    /** The moves as the API has them. */
+    static List<CommandResponse.Moved> moved(List<Move> moves, ClusterSpec next) {
+        Map<DatumName, String> groups = new TreeMap<>();
+        for (SystemSpec spec : next.systems().values()) {
+            for (DataGroup group : spec.groups()) {
+                group.data()
+                        .forEach(
+                                it ->
+                                        groups.put(
+                                                new DatumName(spec.name(), it.id()), group.name()));
+            }
+        }
+        return moves.stream()
+                .map(
+                        it ->
+                                new CommandResponse.Moved(
+                                        it.datum().system(),
+                                        it.datum().datum(),
+                                        groups.getOrDefault(it.datum(), ""),
+                                        Lists.transform(it.from(), ServerId::value),
+                                        Lists.transform(it.to(), ServerId::value)))
+                .toList();
+    }
+}

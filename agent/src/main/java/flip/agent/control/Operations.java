@@ -1,0 +1,128 @@
+package flip.agent.control;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import flip.agent.api.AdminCommand;
+import flip.agent.api.CommandException;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
+import flip.agent.os.Threads;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs commands, each on a thread of its own. A long one answers early, and goes on whether or not
+ * its client stays. Thread-safe.
+ */
+final class Operations {
+    /** Time after which a command answers with its progress. */
+    private static final Duration EARLY_ANSWER_DELAY = Duration.ofSeconds(3);
+
+    /** Most commands that have not answered. Each may have a whole configuration in memory. */
+    private static final int MAX_UNANSWERED = 4;
+
+    /** Most commands that run, and most final answers that are kept. */
+    private static final int MAX_OPERATIONS = 16;
+
+    /** Time for which a client can fetch a final answer. */
+    private static final Duration RETENTION = Duration.ofMinutes(10);
+
+    private final Map<String, Operation> running = new HashMap<>();
+    private final Cache<String, Operation> ended =
+            CacheBuilder.newBuilder()
+                    .maximumSize(MAX_OPERATIONS)
+                    .expireAfterWrite(RETENTION)
+                    .build();
+
+    private static final class Operation {
+        final String id = UUID.randomUUID().toString();
+        final Stopwatch age = Stopwatch.createStarted();
+        final CommandRequest request;
+        final CompletableFuture<CommandResponse> first = new CompletableFuture<>();
+        volatile CompletableFuture<CommandResponse> latest = first;
+
+        Operation(CommandRequest request) {
+            this.request = request;
+        }
+
+        void report(CommandResponse progress) {
+            if (age.elapsed().compareTo(EARLY_ANSWER_DELAY) >= 0) {
+                CommandResponse answer = progress.withOperation(id);
+                latest = CompletableFuture.completedFuture(answer);
+                first.complete(answer);
+            }
+        }
+    }
+
+    /**
+     * Starts a command, and returns its first answer. A repeated drain follows the one that runs.
+     *
+     * @param work reports its progress again and again, and returns the final answer
+     */
+    synchronized CompletableFuture<CommandResponse> start(
+            CommandRequest request, Function<Consumer<CommandResponse>, CommandResponse> work) {
+        for (Operation other : running.values()) {
+            if (request.command() instanceof AdminCommand.Drain && request.equals(other.request)) {
+                return other.latest.copy();
+            }
+        }
+        if (running.size() >= MAX_OPERATIONS
+                || running.values().stream().filter(it -> !it.first.isDone()).count()
+                        >= MAX_UNANSWERED) {
+            throw new CommandException(
+                    CommandException.REFUSED,
+                    running.size() + " commands are under way on this server: try again");
+        }
+        Operation operation = new Operation(request);
+        running.put(operation.id, operation);
+        CompletableFuture<CommandResponse> result =
+                Threads.supplyAsync(() -> work.apply(operation::report));
+        Future<?> unused =
+                result.whenComplete(
+                        (answer, failure) -> {
+                            end(operation, result);
+                            if (failure == null) {
+                                operation.first.complete(answer);
+                            } else {
+                                operation.first.completeExceptionally(failure);
+                            }
+                        });
+        return operation.first.copy();
+    }
+
+    private synchronized void end(Operation operation, CompletableFuture<CommandResponse> result) {
+        running.remove(operation.id);
+        operation.latest = result;
+        if (operation.first.isDone()) {
+            ended.put(operation.id, operation);
+        }
+    }
+
+    /**
+     * The latest answer of a command that has answered early. Throws what the command has thrown.
+     */
+    synchronized CommandResponse latest(String id) {
+        Operation operation = running.containsKey(id) ? running.get(id) : ended.getIfPresent(id);
+        if (operation == null) {
+            throw new CommandException(
+                    CommandException.UNKNOWN,
+                    "this agent does not know that command, perhaps after a restart: see `flip status`");
+        }
+        try {
+            return operation.latest.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof RuntimeException cause) {
+                throw cause;
+            }
+            throw e;
+        }
+    }
+}
