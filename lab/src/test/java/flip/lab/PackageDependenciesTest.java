@@ -49,7 +49,8 @@ class PackageDependenciesTest {
             health      -> hooks
             telemetry   -> api config
             runtime     -> address api config disk driver dump health hooks net plugins script telemetry
-            control     -> runtime api config config.json disk driver dump net script telemetry
+            metrics     -> api net
+            control     -> metrics runtime api config config.json disk driver dump net script telemetry
             http        -> api config
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump net

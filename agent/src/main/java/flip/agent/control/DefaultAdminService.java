@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.agent.api.AdminService;
@@ -22,6 +23,8 @@ import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.Subscription;
 import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
+import flip.agent.metrics.MetricsExporter;
+import flip.agent.metrics.MoveCounter;
 import flip.agent.net.NetworkPaths;
 import flip.agent.os.FlipVersion;
 import flip.agent.runtime.NodeGateway;
@@ -35,7 +38,6 @@ import flip.systems.catalog.ClusterSpec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +55,10 @@ public final class DefaultAdminService implements AdminService {
     private final NodeGateway link;
     private final CommandExecutor commandExecutor;
     private final StepRecorder stepRecorder;
+    private final MoveCounter moves = new MoveCounter();
+    private final Supplier<MetricsExporter> exporter =
+            Suppliers.memoize(
+                    () -> new MetricsExporter(this::status, moves, MetricsExporter.CACHE_TIME));
     private final List<Supplier<List<Problem>>> problemSources = new CopyOnWriteArrayList<>();
     private volatile Optional<EventJournal> events = Optional.empty();
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
@@ -156,6 +162,7 @@ public final class DefaultAdminService implements AdminService {
 
     public void attach(EventJournal file) {
         events = Optional.of(file);
+        Subscription unused = file.subscribe(moves); // For the life of the agent.
     }
 
     @Override
@@ -200,8 +207,7 @@ public final class DefaultAdminService implements AdminService {
 
     @Override
     public MetricsResponse metrics(String accept) {
-        return new MetricsResponse(
-                "text/plain; version=0.0.4; charset=utf-8", ByteBuffer.allocate(0));
+        return exporter.get().scrape(accept);
     }
 
     @Override

@@ -3,8 +3,8 @@
  * (docs/guides/changes.md).
  *
  * <p>May use the core, {@code os}, {@code runtime}, {@code api}, {@code config}, {@code
- * config.json}, {@code disk}, {@code driver}, {@code dump}, {@code net}, {@code script} and {@code
- * telemetry}.
+ * config.json}, {@code disk}, {@code driver}, {@code dump}, {@code metrics}, {@code net}, {@code
+ * script} and {@code telemetry}.
  */
 @NullMarked
 package flip.agent.control;

@@ -2,6 +2,7 @@ package flip.agent.disk;
 
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -186,7 +187,9 @@ public final class DiskWriter implements AutoCloseable {
             writing = true;
             writingSince = System.nanoTime();
         }
+        long startNanos = System.nanoTime();
         store.store(payload);
+        Latency.FSYNC.recordSince(startNanos);
         if (written(number)) {
             report(number);
         }

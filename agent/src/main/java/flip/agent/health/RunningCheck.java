@@ -1,5 +1,6 @@
 package flip.agent.health;
 
+import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.systems.catalog.HealthCheck;
 import java.util.Optional;
@@ -43,8 +44,10 @@ final class RunningCheck {
     private void repeat(Consumer<Optional<String>> results) {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                long nextNanos = System.nanoTime() + check.interval().toNanos();
+                long startNanos = System.nanoTime();
+                long nextNanos = startNanos + check.interval().toNanos();
                 results.accept(failure());
+                Latency.CHECK.recordSince(startNanos);
                 TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
             }
         } catch (InterruptedException e) {

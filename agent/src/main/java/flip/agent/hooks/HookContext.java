@@ -1,6 +1,7 @@
 package flip.agent.hooks;
 
 import com.google.common.collect.ImmutableSortedMap;
+import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
 import flip.agent.telemetry.Events;
@@ -91,6 +92,7 @@ public record HookContext(
     }
 
     private static void log(String event, String system, Datum datum, RunOutcome outcome) {
+        Latency.HOOK.record(outcome.took());
         boolean failed = !outcome.reason().isEmpty();
         Events.scriptRan(
                 new Notice.ScriptRan(

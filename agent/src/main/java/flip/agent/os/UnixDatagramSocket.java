@@ -112,7 +112,7 @@ public final class UnixDatagramSocket implements Closeable {
     private static Path executableFolder(List<Path> parents) throws IOException {
         IOException failure =
                 new IOException(
-                        "the socket needs a native library, but these folders are read-only, full or noexec: "
+                        "the socket needs a native library, but these folders are missing, read-only, full or noexec: "
                                 + parents);
         for (Path parent : parents) {
             try {

@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.agent.os.Latency;
 import flip.membership.protocol.Moment;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -21,6 +22,9 @@ final class NodeTimer {
     private Future<?> timer;
     private Moment dueAt = Moment.FOREVER;
 
+    /** Moment from which the loop is late. Unlike {@code dueAt}, it is never set in the past. */
+    private Moment lateFrom = Moment.FOREVER;
+
     NodeTimer(EventLoop loop, AgentClock clock, Runnable tick) {
         this.loop = loop;
         this.clock = clock;
@@ -30,12 +34,15 @@ final class NodeTimer {
 
     /** Has the node tick at this moment, and not as set before. */
     void set(Moment at) {
-        long leftNanos = at.since(clock.now()).toNanos();
+        Moment now = clock.now();
+        long leftNanos = at.since(now).toNanos();
         if (at.equals(dueAt) && leftNanos < MILLISECOND_NANOS) {
             return; // A stream of events must not put the tick off.
         }
         cancel();
         dueAt = at;
+        recordLag(now); // After a pause, a packet may come before the tick.
+        lateFrom = Moment.later(at, now);
         // Netty sleeps for whole milliseconds, and spins through a fraction. So the timer starts
         // again after each event, with whole milliseconds.
         long millis = (leftNanos + MILLISECOND_NANOS - 1) / MILLISECOND_NANOS;
@@ -59,7 +66,15 @@ final class NodeTimer {
     }
 
     private void tick() {
+        recordLag(clock.now());
         dueAt = Moment.FOREVER;
         tick.run();
+    }
+
+    private void recordLag(Moment now) {
+        if (now.isAfter(lateFrom)) {
+            Latency.LOOP_LAG.record(now.since(lateFrom));
+        }
+        lateFrom = Moment.FOREVER;
     }
 }

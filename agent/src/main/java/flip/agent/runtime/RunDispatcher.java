@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import flip.agent.address.DuplicateAddressDetector;
+import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver.Found;
 import flip.systems.Event;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * Passes each run to its script or driver. Some first wait for an answer: whether an address is
@@ -96,10 +98,16 @@ final class RunDispatcher {
     }
 
     private void start(Run run) {
+        Latency latency = run.verb() == Verb.ALIVE ? Latency.ALIVE : Latency.DOWN;
+        BiConsumer<Long, RunOutcome> ended =
+                (id, outcome) -> {
+                    inbox.runEnded(id, outcome);
+                    latency.record(outcome.took());
+                };
         if (run.resourceAgent() instanceof ResourceAgent.Driver) {
-            drivers.run(run, inbox::runEnded, loop::submit);
+            drivers.run(run, ended, loop::submit);
         } else {
-            services.scripts().run(run, loop.leaseLeft(), inbox::runEnded);
+            services.scripts().run(run, loop.leaseLeft(), ended);
         }
     }
 

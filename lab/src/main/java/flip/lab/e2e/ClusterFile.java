@@ -180,7 +180,7 @@ public final class ClusterFile {
     Path write(Path file, Path dataDir, Path socket) {
         JsonObject own = json.deepCopy();
         own.addProperty("data_dir", dataDir.toString());
-        JsonObject admin = new JsonObject();
+        JsonObject admin = own.has("admin") ? own.getAsJsonObject("admin") : new JsonObject();
         admin.addProperty("socket", socket.toString());
         own.add("admin", admin);
         if (!own.has("programs")) {

@@ -1,0 +1,53 @@
+package flip.agent.metrics;
+
+import flip.agent.api.EventCode;
+import flip.agent.api.EventRecord;
+import flip.agent.api.Failover;
+import flip.agent.metrics.Families.Family;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** Counts the moves that have ended since the start of the agent. Thread-safe. */
+public final class MoveCounter implements Consumer<EventRecord> {
+    /** By system and cause. */
+    private final Map<List<String>, Long> moves = new ConcurrentHashMap<>();
+
+    /** By system. */
+    private final Map<String, Long> gapMillis = new ConcurrentHashMap<>();
+
+    @Override
+    public void accept(EventRecord event) {
+        if (event.code() == EventCode.FAILOVER_ENDED) {
+            Map<String, String> fields = event.fields();
+            String system = fields.getOrDefault("system", "");
+            moves.merge(List.of(system, fields.getOrDefault("cause", "")), 1L, Long::sum);
+            gapMillis.merge(
+                    system,
+                    Math.max(0, Long.parseLong(fields.getOrDefault("gap_ms", "0"))),
+                    Long::sum);
+        }
+    }
+
+    /** Also adds the zeros: Prometheus sees no increase in a series that begins with 1. */
+    void collect(Set<String> systems, Families out) {
+        Family<Number> moved = out.counter("moves", "Failovers and planned moves that have ended.");
+        Family<Number> gaps =
+                out.counter(
+                        "unowned_seconds", "Time without an owner, added at the end of each move.");
+        for (String system : systems) {
+            gaps.add(gapMillis.getOrDefault(system, 0L) / 1e3, "system", system);
+            for (Failover.Cause each : Failover.Cause.values()) {
+                String cause = Families.label(each);
+                moved.add(
+                        moves.getOrDefault(List.of(system, cause), 0L),
+                        "system",
+                        system,
+                        "cause",
+                        cause);
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package flip.agent.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import flip.agent.api.Reports;
+import flip.agent.api.StatusReport;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class MetricsExporterTest {
+    private final JsonObject status =
+            JsonParser.parseString(Reports.of(StatusReport.Health.HEALTHY).toJson())
+                    .getAsJsonObject();
+    private final AtomicInteger reads = new AtomicInteger();
+    private final MetricsExporter exporter =
+            new MetricsExporter(this::read, new MoveCounter(), Duration.ofHours(1));
+
+    @Test
+    void theAcceptHeaderChoosesTheFormat() {
+        assertThat(exporter.scrape("*/*").contentType()).startsWith("text/plain");
+        assertThat(scrape("application/openmetrics-text;version=1.0.0,*/*;q=0.1"))
+                .endsWith("# EOF\n");
+    }
+
+    @Test
+    void scrapesShareOneAnswer() {
+        assertThat(scrape("")).contains("flip_health{state=\"healthy\"} 1").isEqualTo(scrape(""));
+        assertThat(reads).hasValue(1);
+    }
+
+    @Test
+    void ownersAreBoundedButAllDataAreCounted() {
+        String data =
+                IntStream.range(0, StatusMetrics.MAX_OWNERS + 5)
+                        .mapToObj(i -> "d" + i + ": {held: [a], here: alive}")
+                        .collect(Collectors.joining(","));
+        status.add("systems", JsonParser.parseString("{ip: {data: {" + data + "}}}"));
+
+        assertThat(scrape("").lines())
+                .contains("flip_datum_owners_omitted 5.0", "flip_data_held{system=\"ip\"} 1005.0")
+                .filteredOn(line -> line.startsWith("flip_datum_owner{"))
+                .hasSize(StatusMetrics.MAX_OWNERS);
+    }
+
+    private StatusReport read() {
+        reads.incrementAndGet();
+        return StatusReport.fromJson(status.toString());
+    }
+
+    private String scrape(String accept) {
+        return StandardCharsets.UTF_8.decode(exporter.scrape(accept).body()).toString();
+    }
+}
