@@ -125,7 +125,11 @@ public final class PlanPreview {
                 clusterSpec.configuration().roster().servers().stream()
                         .filter(known -> known.id().value().equals(id))
                         .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException(unknown(clusterSpec, id)));
+                        .orElseThrow(
+                                () ->
+                                        new BadRequestException(
+                                                state == ServerState.State.UP ? "up" : "down",
+                                                unknown(clusterSpec, id)));
         ServerState before = serverStates.get(server.id());
         serverStates.put(
                 server.id(),

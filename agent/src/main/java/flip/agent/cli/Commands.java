@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -51,6 +52,10 @@ import picocli.CommandLine.Spec;
             "  flip help status   explains a command, with an example"
         })
 public final class Commands implements Runnable {
+    /** Options that may also stand before the command. Each has a value. */
+    private static final Set<String> CLIENT_OPTIONS =
+            Set.of("-s", "--socket", "-u", "--url", "--token-file", "--ca-file");
+
     @Spec private CommandSpec spec = CommandSpec.create();
 
     private Commands() {}
@@ -78,9 +83,9 @@ public final class Commands implements Runnable {
     }
 
     /** Runs one command on the given streams, and returns the exit code. */
-    public static int run(
-            String[] arguments, AgentRunner agents, PrintWriter out, PrintWriter err) {
+    public static int run(String[] given, AgentRunner agents, PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(new Commands());
+        String[] arguments = commandFirst(List.of(given));
         List<Object> commands = new ArrayList<>();
         Collections.addAll(
                 commands,
@@ -99,6 +104,7 @@ public final class Commands implements Runnable {
                 new DoctorCommand(),
                 new ValidateCommand(),
                 new KeygenCommand(),
+                new TokenCommand(),
                 new AgentCommand(agents),
                 new ReleaseCommand(DefaultPaths.stateDirectory()),
                 new RecoverCommand(System.in),
@@ -124,6 +130,22 @@ public final class Commands implements Runnable {
     @Override
     public void run() {
         spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    /** Turns {@code -s PATH status} into {@code status -s PATH}. */
+    private static String[] commandFirst(List<String> given) {
+        int command = 0;
+        while (command < given.size()
+                && CLIENT_OPTIONS.stream().anyMatch(given.get(command)::startsWith)) {
+            command += CLIENT_OPTIONS.contains(given.get(command)) ? 2 : 1;
+        }
+        List<String> words = new ArrayList<>(given);
+        int end = given.contains("--") ? given.indexOf("--") : given.size();
+        if (command > 0 && command >= end) {
+            return new String[0]; // Without a command, flip shows its help.
+        }
+        Collections.rotate(words.subList(0, end), -command);
+        return words.toArray(String[]::new);
     }
 
     /** Gives all commands the same shape of help. */

@@ -80,6 +80,8 @@ class SchemaTest {
                 .isEqualTo(ConfigKeys.HEALTH_CHECK.known());
         assertThat(keys(schema, "properties", "admin", "properties"))
                 .isEqualTo(ConfigKeys.ADMIN.known());
+        assertThat(keys(schema, "properties", "admin", "properties", "http", "properties"))
+                .isEqualTo(ConfigKeys.HTTP.known());
     }
 
     private void assertPasses(String text) {

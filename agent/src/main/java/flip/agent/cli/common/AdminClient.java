@@ -26,6 +26,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,8 +40,8 @@ import jdk.net.ExtendedSocketOptions;
 import picocli.CommandLine.Option;
 
 /**
- * Sends requests to the management socket of an agent, which an option of the command line may
- * name. It needs only the JDK for that, to start fast.
+ * Sends requests to an agent, by its management socket or by its URL. It needs only the JDK for
+ * that, to start fast.
  */
 public final class AdminClient {
     private static final Path FOLDER = Path.of("/run/flip");
@@ -57,13 +58,33 @@ public final class AdminClient {
     /** The same for an answer that other servers take part in. The agent gives up before. */
     private static final long SLOW_TIMEOUT_SECONDS = 30;
 
-    private static final int MAX_ANSWER_BYTES = 16 << 20;
+    static final int MAX_ANSWER_BYTES = 16 << 20;
 
     @Option(
             names = {"-s", "--socket"},
             paramLabel = "SOCKET",
             description = "The agent's management socket (FLIP_SOCKET, or /run/flip/flip.sock).")
     private Optional<Path> socket = Optional.empty();
+
+    @Option(
+            names = {"-u", "--url"},
+            paramLabel = "URL",
+            description = "Ask this agent over TCP instead (FLIP_URL).")
+    private Optional<String> url = Optional.empty();
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "The token for --url (FLIP_TOKEN_FILE).")
+    private Optional<Path> tokenFile = Optional.empty();
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "FILE",
+            description = "Trust only this CA for --url (FLIP_CA_FILE).")
+    private Optional<Path> caFile = Optional.empty();
+
+    private Optional<RemoteAgent> remote = Optional.empty();
 
     /** User of the agent that answered last. */
     private String agentUser = "";
@@ -111,7 +132,9 @@ public final class AdminClient {
         public <T> T as(Function<String, T> fromJson) throws CliException {
             if (!isOk()) {
                 throw new CliException(
-                        ExitCode.NO_AGENT, "the agent could not tell its state: " + errorMessage());
+                        ExitCode.NO_AGENT,
+                        (status < 500 ? "refused: " : "the agent could not tell its state: ")
+                                + errorMessage());
             }
             try {
                 String json = body();
@@ -155,7 +178,8 @@ public final class AdminClient {
 
         /** The sentence in an error that was answered. It may quote names from other servers. */
         public String errorMessage() {
-            return TextSanitizer.printable(message());
+            return TextSanitizer.printable(message())
+                    + (status == 401 ? "; pass it with --token-file" : "");
         }
 
         private String message() {
@@ -204,13 +228,16 @@ public final class AdminClient {
     }
 
     public Response get(String path) throws CliException {
-        return asked("GET " + path + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\n\r\n");
+        return send("GET", path, "");
     }
 
     /**
      * Fails unless the last answer came from root, or from this user. Anybody can play an agent.
      */
     public void requireTrustedAgent() throws CliException {
+        if (remote.isPresent()) {
+            throw new CliException(ExitCode.FAILED, "this needs the management socket, not a URL");
+        }
         if (!agentUser.equals("root") && !agentUser.equals(System.getProperty("user.name"))) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -234,21 +261,49 @@ public final class AdminClient {
 
     /** Asks the agent to do something. The body is JSON. */
     public Response post(String path, String json) throws CliException {
-        return asked(
-                "POST "
-                        + path
-                        + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\nContent-Type: application/json\r\n"
-                        + "Content-Length: "
-                        + json.getBytes(StandardCharsets.UTF_8).length
-                        + "\r\n\r\n"
-                        + json);
+        return send("POST", path, json);
     }
 
-    private Response asked(String request) throws CliException {
-        Path path = socket();
-        boolean isSlow =
-                request.startsWith("POST /v1/orders ") || request.startsWith("GET /v1/keys ");
+    private Response send(String method, String path, String body) throws CliException {
+        boolean isSlow = path.equals("/v1/orders") || path.equals("/v1/keys");
         long limit = isSlow ? SLOW_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
+        if (remote.isEmpty()) {
+            remote = remoteAgent();
+        }
+        if (remote.isPresent()) {
+            return remote.get().send(method, path, body, Duration.ofSeconds(limit));
+        }
+        String head = method + " " + path + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\n";
+        int length = body.getBytes(StandardCharsets.UTF_8).length;
+        return sendToSocket(head + "Content-Length: " + length + "\r\n\r\n" + body, limit);
+    }
+
+    /** Options count before variables, and FLIP_SOCKET before FLIP_URL. */
+    private Optional<RemoteAgent> remoteAgent() throws CliException {
+        if (url.isPresent() && socket.isPresent()) {
+            throw new CliException(ExitCode.USAGE, "name the agent with -s or with -u, not both");
+        }
+        boolean hasSocket = socket.isPresent() || variable("FLIP_SOCKET").isPresent();
+        Optional<String> chosen = url.or(() -> variable("FLIP_URL").filter(it -> !hasSocket));
+        if (chosen.isPresent()) {
+            return Optional.of(
+                    new RemoteAgent(
+                            chosen.get(),
+                            tokenFile.or(() -> variable("FLIP_TOKEN_FILE").map(Path::of)),
+                            caFile.or(() -> variable("FLIP_CA_FILE").map(Path::of))));
+        }
+        if (tokenFile.isPresent() || caFile.isPresent()) {
+            throw new CliException(ExitCode.USAGE, "--token-file and --ca-file need -u URL");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getenv(name)).filter(it -> !it.isEmpty());
+    }
+
+    private Response sendToSocket(String request, long limit) throws CliException {
+        Path path = socket();
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             CompletableFuture.delayedExecutor(limit, SECONDS).execute(() -> close(channel));
             channel.connect(UnixDomainSocketAddress.of(path));

@@ -6,7 +6,9 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.gson.JsonPrimitive;
+import flip.agent.config.HttpSettings;
 import flip.agent.config.json.ProblemText;
+import flip.agent.os.IpAddress;
 import java.util.List;
 
 /**
@@ -25,6 +27,20 @@ public record NewCluster(
         int port,
         ImmutableList<String> addresses,
         String networkInterface) {
+    private static final String ADMIN =
+            "\n  \"admin\": {\"http\": {\"ip\": \"%s\", \"port\": %s}},"
+                    .formatted(HttpSettings.DEFAULT_IP, HttpSettings.DEFAULT_PORT);
+
+    /**
+     * Tells whether the port for HTTP is free. Servers on loopback share a host, and would compete
+     * for it.
+     */
+    boolean servesHttp() {
+        return port != HttpSettings.DEFAULT_PORT
+                && servers.values().stream()
+                        .flatMap(ip -> IpAddress.parse(ip).stream())
+                        .noneMatch(IpAddress::isLoopback);
+    }
 
     /** Ids of the servers that hold addresses. */
     private ImmutableList<String> holders() {
@@ -52,7 +68,7 @@ public record NewCluster(
     public String toJson(String key) {
         return """
                 {
-                  "key": %s,
+                  "key": %s,%s
                   "servers": {
                 %s
                   },
@@ -71,6 +87,7 @@ public record NewCluster(
                 """
                 .formatted(
                         quoted(key),
+                        servesHttp() ? ADMIN : "",
                         servers.keySet().stream().map(this::server).collect(joining(",\n")),
                         addresses.stream().map(NewCluster::quoted).collect(joining(", ")),
                         quoted(networkInterface));

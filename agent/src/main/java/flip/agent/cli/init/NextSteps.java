@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableList;
 import flip.agent.config.ConfigurationFile;
+import flip.agent.config.HttpSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -47,16 +48,22 @@ final class NextSteps {
         if (!copies.isEmpty()) {
             lines.add("Copy the file to each server:").addAll(copies);
         }
-        return lines.add(
-                        "If a server has such an address already, name it in `prefer` first"
-                                + " (docs/guides/operating.md).",
-                        "On each server, open port "
-                                + cluster.port()
-                                + " for UDP and TCP, and start the agent if the host is ready:",
-                        "  flip doctor && systemctl enable --now flip",
-                        "See the cluster at work:",
-                        "  flip status")
-                .build();
+        lines.add(
+                "If a server has such an address already, name it in `prefer` first"
+                        + " (docs/guides/operating.md).",
+                "On each server, open port "
+                        + cluster.port()
+                        + " for UDP and TCP, and start the agent if the host is ready:",
+                "  flip doctor && systemctl enable --now flip",
+                "See the cluster at work:",
+                "  flip status");
+        if (cluster.servesHttp()) {
+            int port = HttpSettings.DEFAULT_PORT;
+            lines.add(
+                    "Or open http://localhost:" + port + " in a browser, through a tunnel:",
+                    "  ssh -L " + port + ":" + HttpSettings.DEFAULT_IP + ":" + port + " SERVER");
+        }
+        return lines.build();
     }
 
     private Optional<String> copy(String ip) {

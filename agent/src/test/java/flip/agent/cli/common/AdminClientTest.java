@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class AdminClientTest {
     @Test
     void anErrorOfTheAgentCannotControlTheTerminal() {
-        byte[] body = "{\"message\": \"no server \\u009b31m\"}".getBytes(StandardCharsets.UTF_8);
+        byte[] body = "{\"detail\": \"no server \\u009b31m\"}".getBytes(StandardCharsets.UTF_8);
 
         assertThat(new AdminClient.Response(400, body).errorMessage())
                 .isEqualTo("no server \ufffd31m");

@@ -90,7 +90,7 @@ class InitCommandTest {
                 .isEqualTo(
                         JsonParser.parseString(
                                 """
-                                {"key": "K",
+                                {"key": "K", "admin": {"http": {"ip": "127.0.0.1", "port": 2280}},
                                  "servers": {
                                    "web1": {"ip": "10.0.0.1", "port": 2200, "systems": ["ip"]},
                                    "web2": {"ip": "10.0.0.2", "port": 2200, "systems": ["ip"]},
