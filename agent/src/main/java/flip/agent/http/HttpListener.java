@@ -99,7 +99,7 @@ public final class HttpListener implements AutoCloseable {
     }
 
     /** The port; empty until it is open. */
-    public Optional<Integer> port() {
+    Optional<Integer> port() {
         return listening.map(it -> ((InetSocketAddress) it.localAddress()).getPort());
     }
 
