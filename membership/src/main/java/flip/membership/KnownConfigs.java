@@ -92,6 +92,10 @@ final class KnownConfigs {
         }
     }
 
+    ClusterConfig own() {
+        return own;
+    }
+
     private boolean isOtherFile(ClusterConfig than) {
         return own.file().version() >= than.file().version() && !own.file().equals(than.file());
     }

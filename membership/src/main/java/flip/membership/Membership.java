@@ -465,4 +465,9 @@ public final class Membership {
     public Optional<String> waitingFor() {
         return joinStatus.reason();
     }
+
+    /** This server's own file, as it was read last. */
+    public ClusterConfig ownFile() {
+        return self.knownConfigs().own();
+    }
 }

@@ -1,5 +1,7 @@
 package flip.systems;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import java.util.List;
@@ -56,6 +58,12 @@ final class Links {
     /** Returns this round's reports for a server. */
     List<Message.LinkReport> takeReports(ServerId to) {
         return byInterface.values().stream().flatMap(link -> link.takeReport(to).stream()).toList();
+    }
+
+    ImmutableMap<String, Boolean> working() {
+        return ImmutableMap.copyOf(
+                Maps.transformValues(
+                        byInterface, it -> it.state().compareTo(Link.State.SILENT) < 0));
     }
 
     Verdict verdict(String system) {

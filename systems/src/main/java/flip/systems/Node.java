@@ -1,5 +1,7 @@
 package flip.systems;
 
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Effect;
@@ -9,6 +11,7 @@ import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fence;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -414,8 +418,8 @@ public final class Node {
         return reconciler.settlement().held(names, membership.members(lastStep));
     }
 
-    /** Reason of each check that does not pass. A view has only the worst, and needs a quorum. */
-    public List<String> healthProblems() {
+    /** Checks that do not pass, by system. A view has only the worst, and needs a quorum. */
+    public ImmutableListMultimap<String, HealthCondition> healthProblems() {
         return reconciler.healthProblems();
     }
 
@@ -452,6 +456,16 @@ public final class Node {
         return membership.members(lastStep);
     }
 
+    /** Whether each probed interface works, as far as is known. */
+    public ImmutableMap<String, Boolean> links() {
+        return reconciler.links().working();
+    }
+
+    /** This server's own file, as the node got it last. */
+    public ClusterConfig ownFile() {
+        return membership.ownFile();
+    }
+
     /** Plan that is in force. */
     public Plan plan() {
         return reconciler.desiredState().plan();
@@ -464,7 +478,20 @@ public final class Node {
 
     /** Status of this node, for operators and for the checks of the simulator. */
     public NodeStatus status(Moment now) {
-        return report.at(now, snapshot(now), phase(), outbox.behind());
+        return captureStatus(now).get();
+    }
+
+    /**
+     * Captures the status. The supplier does the slow part, and any thread may call it later. The
+     * capture takes no longer with more data, unless they have changed.
+     */
+    public Supplier<NodeStatus> captureStatus(Moment now) {
+        return report.capture(now, snapshot(now), phase(), outbox.behind());
+    }
+
+    /** Count that rises whenever the view, the plan or what is held here may have changed. */
+    public long reconciliations() {
+        return reconciler.reconciliations();
     }
 
     private NodeStatus.Phase phase() {

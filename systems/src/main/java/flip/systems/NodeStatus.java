@@ -113,6 +113,7 @@ public record NodeStatus(
      *
      * @param state agreed state: up, down or out; unknown before there is a view
      * @param since time since this node installed that state
+     * @param sinceExact false if this node was away at the change, which may then be older
      * @param incarnation agreed incarnation
      * @param voter whether the server votes
      * @param reached whether there was a round trip within L; always true of this server
@@ -129,6 +130,7 @@ public record NodeStatus(
     public record ServerStatus(
             String state,
             Duration since,
+            boolean sinceExact,
             long incarnation,
             boolean voter,
             boolean reached,
@@ -146,11 +148,13 @@ public record NodeStatus(
      *
      * @param kind shard, replicate or singleton
      * @param policy freeze or stop
+     * @param awaitsFence whether data wait for a fence; only the servers of the system know
      * @param groups groups by name
      */
     public record SystemStatus(
             SystemSpec.Kind kind,
             SystemSpec.NoQuorumPolicy policy,
+            boolean awaitsFence,
             ImmutableSortedMap<String, GroupStatus> groups) {
         private boolean isOutdated() {
             return groups.values().stream()
@@ -163,12 +167,16 @@ public record NodeStatus(
      * State of one group: the plan, and what this server holds of it.
      *
      * @param owners servers that should hold the group, by the installed view
+     * @param holders servers that are known to hold it
+     * @param releasing former owners that are known not to have released it yet
      * @param data state of each datum on this server
      * @param blockedBy servers that must release the group before this server acquires it
      * @param outage whether the group is on no server
      */
     public record GroupStatus(
             ImmutableList<ServerId> owners,
+            ImmutableList<ServerId> holders,
+            ImmutableList<ServerId> releasing,
             ImmutableSortedMap<String, DatumStatus> data,
             ImmutableSortedSet<ServerId> blockedBy,
             Outage outage) {}

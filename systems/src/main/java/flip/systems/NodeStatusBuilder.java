@@ -17,11 +17,16 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus.ServerStatus;
+import flip.systems.catalog.DatumName;
+import flip.systems.placement.PlacedGroup;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Builds the {@link NodeStatus} from the parts of a node. */
 final class NodeStatusBuilder {
@@ -43,6 +48,11 @@ final class NodeStatusBuilder {
     /** Moment at which this node installed the present state of each server. */
     private final Map<ServerId, Moment> changedAt = new TreeMap<>();
 
+    /** Servers whose last change this node saw when it happened. */
+    private final Set<ServerId> witnessed = new TreeSet<>();
+
+    private ReconcilerSnapshot data;
+
     /** Moments at which this node installed its latest views, by epoch. */
     private final TreeMap<Long, Moment> installedAt = new TreeMap<>();
 
@@ -57,6 +67,7 @@ final class NodeStatusBuilder {
         this.membership = membership;
         this.reconciler = reconciler;
         this.start = start;
+        this.data = ReconcilerSnapshot.of(reconciler);
     }
 
     /** Notes which servers have another state in a view that is about to be installed. */
@@ -68,16 +79,42 @@ final class NodeStatusBuilder {
             installedAt.pollFirstEntry();
         }
         changedAt.keySet().retainAll(view.serverStates().keySet());
-        view.serverStates()
-                .forEach(
-                        (server, serverState) -> {
-                            if (!stateName(view, server).equals(stateName(before, server))) {
-                                changedAt.put(server, now);
-                            }
-                        });
+        witnessed.retainAll(changedAt.keySet());
+        for (ServerId server : view.serverStates().keySet()) {
+            if (!stateName(view, server).equals(stateName(before, server))
+                    || !incarnation(view, server).equals(incarnation(before, server))) {
+                changedAt.put(server, now);
+                if (isTimely(before, view) || (server.equals(self) && isPresent(view))) {
+                    witnessed.add(server);
+                } else {
+                    witnessed.remove(server);
+                }
+            }
+        }
     }
 
-    NodeStatus at(
+    /** Returns whether all that differs between two views has just happened. */
+    private boolean isTimely(View before, View view) {
+        if (view.epoch() != before.epoch() + 1) {
+            return isPresent(before) && isPresent(view);
+        }
+        // A server that was never up has not been away.
+        return isPresent(view)
+                || incarnation(before, self).map(Incarnation::number).orElse(0L) == 0;
+    }
+
+    /** Returns whether this incarnation is up in a view, and so has learned of it at once. */
+    private boolean isPresent(View view) {
+        return view.isUp(self)
+                && incarnation(view, self).equals(Optional.of(membership.incarnation()));
+    }
+
+    private static Optional<Incarnation> incarnation(View view, ServerId server) {
+        return view.stateOf(server).map(ServerState::incarnation);
+    }
+
+    /** Copies what is mutable. The supplier reads only these copies. */
+    Supplier<NodeStatus> capture(
             Moment now, MembershipSnapshot snapshot, NodeStatus.Phase phase, long persistedBehind) {
         View view = reconciler.desiredState().view();
         View planned = reconciler.desiredState().plan().view();
@@ -94,26 +131,42 @@ final class NodeStatusBuilder {
         int reachedVoters = (int) voters.stream().filter(id -> seen(members, id).reached()).count();
         ImmutableSortedMap<ServerId, ServerStatus> servers =
                 servers(now, view, configuration, members);
-        OutageDetector outages =
-                new OutageDetector(now, reconciler, reachedVoters >= quorum, members, servers);
-        return new NodeStatus(
-                self,
-                membership.incarnation(),
-                phase,
-                view,
-                planned.isFormed() ? planned.configVersion().version() : configuration.version(),
-                quorum,
-                voters.size(),
-                reachedVoters,
-                leased,
-                leased ? snapshot.leaseUntil().since(now) : Duration.ZERO,
-                settled,
-                servers,
-                SystemStatusBuilder.of(reconciler, outages),
-                membership.waitingFor(),
-                persistedBehind,
-                reconciler.conflictResolver().count(),
-                reconciler.conflictResolver().rivals(now));
+        data = data.updated(reconciler);
+        ReconcilerSnapshot copy = data;
+        List<PlacedGroup> overdue = reconciler.overdue(now).toList();
+        Incarnation incarnation = membership.incarnation();
+        Optional<String> waitingFor = membership.waitingFor();
+        long contested = reconciler.conflictResolver().count();
+        ImmutableSortedMap<DatumName, String> rivals = reconciler.conflictResolver().rivals(now);
+        return () ->
+                new NodeStatus(
+                        self,
+                        incarnation,
+                        phase,
+                        view,
+                        planned.isFormed()
+                                ? planned.configVersion().version()
+                                : configuration.version(),
+                        quorum,
+                        voters.size(),
+                        reachedVoters,
+                        leased,
+                        leased ? snapshot.leaseUntil().since(now) : Duration.ZERO,
+                        settled,
+                        servers,
+                        SystemStatusBuilder.of(
+                                copy,
+                                new OutageDetector(
+                                        self,
+                                        copy,
+                                        overdue,
+                                        reachedVoters >= quorum,
+                                        members,
+                                        servers)),
+                        waitingFor,
+                        persistedBehind,
+                        contested,
+                        rivals);
     }
 
     private static MemberStatus member(
@@ -161,6 +214,7 @@ final class NodeStatusBuilder {
                     new ServerStatus(
                             stateName(view, server),
                             now.since(changed),
+                            witnessed.contains(server),
                             agreed.map(state -> state.incarnation().number()).orElse(0L),
                             agreed.map(ServerState::voter)
                                     .orElse(configuration.roster().voters().contains(server)),

@@ -1,48 +1,74 @@
 package flip.systems;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.MemberStatus;
-import flip.membership.protocol.Moment;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
-/** Tells which groups are on no server at one moment, as far as this server can know. */
+/**
+ * Tells who holds each group at one moment, and which are on no server, as far as this server can
+ * know.
+ */
 final class OutageDetector {
     /** Time for which an owner may lack a group, before that is an outage and not a handover. */
     static final Duration GRACE = Duration.ofSeconds(2);
 
-    private final Reconciler reconciler;
+    private final ServerId self;
+    private final ReconcilerSnapshot snapshot;
     private final Plan plan;
     private final Set<DataGroupName> overdueHere;
     private final boolean hasQuorum;
     private final Map<ServerId, MemberStatus> members;
     private final Map<ServerId, ServerStatus> servers;
 
+    /** Last epoch in which each server was given one of its groups. */
+    private final Map<ServerId, Long> lastGiven = new TreeMap<>();
+
+    /** Groups that each server still releases. */
+    private final Map<ServerId, ReleaseProgress> releases = new TreeMap<>();
+
     OutageDetector(
-            Moment now,
-            Reconciler reconciler,
+            ServerId self,
+            ReconcilerSnapshot snapshot,
+            List<PlacedGroup> overdue,
             boolean hasQuorum,
             Map<ServerId, MemberStatus> members,
             Map<ServerId, ServerStatus> servers) {
-        this.reconciler = reconciler;
-        this.plan = reconciler.desiredState().plan();
+        this.self = self;
+        this.snapshot = snapshot;
+        this.plan = snapshot.plan();
         this.overdueHere =
-                reconciler
-                        .overdue(now)
-                        .map(PlacedGroup::name)
-                        .collect(ImmutableSet.toImmutableSet());
+                overdue.stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
         this.hasQuorum = hasQuorum;
         this.members = members;
         this.servers = servers;
+        for (PlacedGroup placed : plan.groups().values()) {
+            placed.owners().forEach(it -> lastGiven.merge(it, ownedSince(placed), Math::max));
+        }
+        members.forEach(
+                (id, member) -> {
+                    if (plan.view().isUp(id)
+                            && member.settled() < member.releaseProgress().epoch()) {
+                        releases.put(id, member.releaseProgress());
+                    }
+                });
     }
 
     Outage of(PlacedGroup placed) {
@@ -57,15 +83,15 @@ final class OutageDetector {
                         .map(owner -> atOwner(owner, placed))
                         .min(Comparator.naturalOrder())
                         .orElse(Outage.CERTAIN);
-        if (outage == Outage.NONE || !isStillAtFormerOwner(placed)) {
+        if (outage == Outage.NONE || releasing(placed).isEmpty()) {
             return outage;
         }
         // In a pause the former owner serves it. Otherwise its down has begun.
-        return reconciler.desiredState().isPaused() ? Outage.NONE : Outage.POSSIBLE;
+        return snapshot.paused() ? Outage.NONE : Outage.POSSIBLE;
     }
 
     private Outage atOwner(ServerId owner, PlacedGroup placed) {
-        if (owner.equals(reconciler.desiredState().self())) {
+        if (owner.equals(self)) {
             return overdueHere.contains(placed.name()) ? Outage.CERTAIN : Outage.NONE;
         }
         ServerStatus server = servers.get(owner);
@@ -73,8 +99,7 @@ final class OutageDetector {
         if (server == null || member == null) {
             return Outage.NONE;
         }
-        if (member.overdueGroups()
-                .contains(plan.view().configVersion().version(), plan.indexOf(placed))) {
+        if (isOverdue(member, placed)) {
             return Outage.CERTAIN;
         }
         boolean isFailoverLate =
@@ -84,26 +109,78 @@ final class OutageDetector {
         // A server that cannot act on a view does not know what it lacks (R20).
         boolean isUnaware =
                 server.behind().minus(server.silent()).compareTo(GRACE) > 0
-                        && Math.max(member.settled(), member.releaseProgress().epoch())
-                                < reconciler.desiredState().history().ownedSince(placed);
+                        && !knowsOf(member, placed);
         return isFailoverLate || isUnaware ? Outage.POSSIBLE : Outage.NONE;
     }
 
-    private boolean isStillAtFormerOwner(PlacedGroup placed) {
-        int index = plan.indexOf(placed);
-        return (!placed.owners().contains(reconciler.desiredState().self())
-                        && isHere(placed, HoldingState.RELEASING))
-                || members.entrySet().stream()
-                        .filter(it -> plan.view().isUp(it.getKey()))
-                        .map(Map.Entry::getValue)
-                        .anyMatch(
-                                it ->
-                                        it.settled() < it.releaseProgress().epoch()
-                                                && it.releaseProgress().pending().contains(index));
+    /** Former owners that have not released the group yet. */
+    ImmutableList<ServerId> releasing(PlacedGroup placed) {
+        ImmutableList.Builder<ServerId> former = ImmutableList.builder();
+        if (!placed.owners().contains(self) && isHere(placed, HoldingState.RELEASING)) {
+            former.add(self);
+        }
+        releases.forEach(
+                (id, progress) -> {
+                    if (progress.pending().contains(plan.indexOf(placed))) {
+                        former.add(id);
+                    }
+                });
+        return former.build();
+    }
+
+    /** Servers that are known to hold the group. */
+    ImmutableList<ServerId> holders(PlacedGroup placed) {
+        Set<ServerId> holders = new TreeSet<>();
+        if (isHere(placed, HoldingState.ALIVE)) {
+            holders.add(self);
+        }
+        for (ServerId owner : placed.owners()) {
+            if (!owner.equals(self) && hasConfirmed(owner, placed)) {
+                holders.add(owner);
+            }
+        }
+        if (snapshot.paused()) {
+            holders.addAll(releasing(placed));
+        }
+        return ImmutableList.copyOf(holders);
+    }
+
+    private boolean hasConfirmed(ServerId owner, PlacedGroup placed) {
+        MemberStatus member = members.get(owner);
+        if (member == null
+                || member.suspected()
+                || member.inOtherCluster()
+                || !knowsOf(member, placed)
+                || (!member.leased() && placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP)) {
+            return false;
+        }
+        if (!member.problems().contains(Header.Problem.DATA_MISSING)) {
+            return true;
+        }
+        int overdue = member.overdueGroups().indexes().size();
+        if (overdue == 0) {
+            // A server names what it lacks only after GRACE. Until then, assume its newest groups.
+            return ownedSince(placed) < lastGiven.getOrDefault(owner, 0L);
+        }
+        return overdue < OverdueGroups.MAX_GROUPS && !isOverdue(member, placed);
+    }
+
+    private boolean isOverdue(MemberStatus member, PlacedGroup placed) {
+        return member.overdueGroups()
+                .contains(plan.view().configVersion().version(), plan.indexOf(placed));
+    }
+
+    /** Returns whether an owner acts on a view that gives it the group. */
+    private boolean knowsOf(MemberStatus member, PlacedGroup placed) {
+        return Math.max(member.settled(), member.releaseProgress().epoch()) >= ownedSince(placed);
+    }
+
+    private long ownedSince(PlacedGroup placed) {
+        return snapshot.ownedSince().get(plan.indexOf(placed));
     }
 
     private boolean isHere(PlacedGroup placed, HoldingState state) {
         return placed.configuredData().stream()
-                .allMatch(datum -> reconciler.holdings().state(datum.name()) == state);
+                .allMatch(datum -> snapshot.statusOf(datum.name()).state() == state);
     }
 }

@@ -1,7 +1,10 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
@@ -133,6 +136,11 @@ final class PendingGroups {
         return pendingGroups.values().stream()
                 .flatMap(pendingGroup -> pendingGroup.awaited().stream())
                 .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** The same, for each group. */
+    ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaitedByGroup() {
+        return ImmutableMap.copyOf(Maps.transformValues(pendingGroups, PendingGroup::awaited));
     }
 
     /** Restarts all waits, because the lease has just begun. */

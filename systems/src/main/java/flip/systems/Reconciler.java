@@ -1,9 +1,11 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ServerId;
@@ -53,6 +55,7 @@ final class Reconciler {
     private boolean swept;
     private boolean releasingAll;
     private boolean leaving;
+    private long reconciliations;
 
     /** Incarnation that was released last. Nothing is acquired in it any more. */
     private long endedIncarnation = -1;
@@ -257,6 +260,7 @@ final class Reconciler {
     /** Returns everything to be done now, in order; nothing when nothing can have changed. */
     List<Action> reconcile(Moment now, MembershipSnapshot snapshot) {
         if (trigger.isNeeded(now, snapshot)) {
+            reconciliations++;
             reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
             reportReleased();
             resourceAgents =
@@ -430,6 +434,10 @@ final class Reconciler {
         return Moment.earlier(trigger.wakeAt(), lastWill.wakeAt());
     }
 
+    long reconciliations() {
+        return reconciliations;
+    }
+
     DesiredState desiredState() {
         return desiredState;
     }
@@ -462,7 +470,7 @@ final class Reconciler {
         return settlement;
     }
 
-    List<String> healthProblems() {
+    ImmutableListMultimap<String, HealthCondition> healthProblems() {
         return wantedExclusions.healthProblems();
     }
 

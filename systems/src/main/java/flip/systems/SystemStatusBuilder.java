@@ -7,21 +7,18 @@ import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.NodeStatus.GroupStatus;
-import flip.systems.NodeStatus.HoldingState;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.SystemStatus;
 import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Builds the systems' part of a {@link NodeStatus}: the plan, and what this server holds. */
 final class SystemStatusBuilder {
-    private static final DatumStatus NOT_HELD =
-            new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
 
     private SystemStatusBuilder() {}
 
@@ -30,36 +27,31 @@ final class SystemStatusBuilder {
      * more is a group of its own, until it is released.
      */
     static ImmutableSortedMap<String, SystemStatus> of(
-            Reconciler reconciler, OutageDetector outages) {
-        Plan plan = reconciler.desiredState().plan();
+            ReconcilerSnapshot snapshot, OutageDetector outages) {
+        Plan plan = snapshot.plan();
         Map<String, SystemSpec> specs = new TreeMap<>(plan.systems());
         Table<String, String, GroupStatus> groups = TreeBasedTable.create();
         for (PlacedGroup placed : plan.groups().values()) {
             groups.put(
-                    placed.spec().name(),
-                    placed.group().name(),
-                    status(placed, reconciler, outages.of(placed)));
+                    placed.spec().name(), placed.group().name(), status(placed, snapshot, outages));
         }
-        for (Holding holding : reconciler.holdings().all()) {
-            if (holding.isHeld() && plan.find(holding.name()).isEmpty()) {
-                String system = holding.name().system();
-                specs.putIfAbsent(system, holding.configuredDatum().spec());
-                String group = holding.name().datum();
-                while (groups.contains(system, group)) {
-                    group += " (former)";
-                }
-                groups.put(
-                        system,
-                        group,
-                        new GroupStatus(
-                                ImmutableList.of(),
-                                ImmutableSortedMap.of(
-                                        holding.name().datum(),
-                                        holding.status(
-                                                reconciler.desiredState(), reconciler.rollbacks())),
-                                ImmutableSortedSet.of(),
-                                Outage.NONE));
+        for (ConfiguredDatum removed : snapshot.removed()) {
+            DatumName name = removed.name();
+            specs.putIfAbsent(name.system(), removed.spec());
+            String group = name.datum();
+            while (groups.contains(name.system(), group)) {
+                group += " (former)";
             }
+            groups.put(
+                    name.system(),
+                    group,
+                    new GroupStatus(
+                            ImmutableList.of(),
+                            ImmutableList.of(),
+                            ImmutableList.of(),
+                            ImmutableSortedMap.of(name.datum(), snapshot.statusOf(name)),
+                            ImmutableSortedSet.of(),
+                            Outage.NONE));
         }
         return specs.values().stream()
                 .collect(
@@ -70,29 +62,23 @@ final class SystemStatusBuilder {
                                         new SystemStatus(
                                                 spec.kind(),
                                                 spec.policy(),
+                                                snapshot.awaitingFence().contains(spec.name()),
                                                 ImmutableSortedMap.copyOf(
                                                         groups.row(spec.name())))));
     }
 
-    private static GroupStatus status(PlacedGroup placed, Reconciler reconciler, Outage outage) {
+    private static GroupStatus status(
+            PlacedGroup placed, ReconcilerSnapshot snapshot, OutageDetector outages) {
         ImmutableSortedMap.Builder<String, DatumStatus> data = ImmutableSortedMap.naturalOrder();
         for (ConfiguredDatum datum : placed.configuredData()) {
-            data.put(
-                    datum.datum().id(),
-                    reconciler
-                            .holdings()
-                            .find(datum.name())
-                            .map(it -> it.status(reconciler.desiredState(), reconciler.rollbacks()))
-                            .orElse(NOT_HELD));
+            data.put(datum.datum().id(), snapshot.statusOf(datum.name()));
         }
         return new GroupStatus(
                 placed.owners(),
+                outages.holders(placed),
+                outages.releasing(placed),
                 data.buildOrThrow(),
-                reconciler
-                        .pendingGroups()
-                        .find(placed.name())
-                        .map(PendingGroup::awaited)
-                        .orElse(ImmutableSortedSet.of()),
-                outage);
+                snapshot.awaitedFor(placed),
+                outages.of(placed));
     }
 }

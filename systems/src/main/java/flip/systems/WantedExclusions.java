@@ -1,6 +1,7 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
@@ -63,11 +64,11 @@ final class WantedExclusions {
                                         isStarting));
     }
 
-    List<String> healthProblems() {
-        return fitness.values().stream()
-                .flatMap(it -> it.health().problems())
-                .map(HealthCondition::reason)
-                .toList();
+    ImmutableListMultimap<String, HealthCondition> healthProblems() {
+        return fitness.entrySet().stream()
+                .collect(
+                        ImmutableListMultimap.flatteningToImmutableListMultimap(
+                                Map.Entry::getKey, it -> it.getValue().health().problems()));
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.Rules;
+import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
@@ -270,5 +271,38 @@ class ConstraintsTest {
         crash("a");
 
         assertThat(outages("x", "b", "c")).containsOnly(Outage.POSSIBLE);
+    }
+
+    @Test
+    void aGroupCountsAsHeldOnlyWhereItHasArrived() {
+        start(Duration.ZERO);
+        all.testNode("a").runOutcomes.put("down x", new RunOutcome.Failed(Duration.ZERO, "busy"));
+        assertThat(seenByC("x").holders()).containsExactly(new ServerId("a"));
+
+        give(Kind.MOVE, "b", "ip", "x");
+
+        assertThat(seenByC("x").holders()).isEmpty();
+        assertThat(seenByC("x").releasing()).containsExactly(new ServerId("a"));
+        assertThat(seenByC("y").holders()).containsExactly(new ServerId("b"));
+    }
+
+    private NodeStatus.GroupStatus seenByC(String group) {
+        return Objects.requireNonNull(
+                all.testNode("c").status().systems().values().asList().get(0).groups().get(group));
+    }
+
+    @Test
+    void aRestartedServerKnowsOnlyItsOwnTimeExactly() {
+        start(Duration.ZERO);
+        crash("a");
+
+        all.testNode("a").starts(inForce, this::read, Rules.ALL);
+        all.passes(A_WHILE);
+
+        assertThat(all.testNode("a").status().servers().values())
+                .extracting(NodeStatus.ServerStatus::sinceExact)
+                .containsExactly(true, false, false);
+        assertThat(all.testNode("c").status().servers().values())
+                .allMatch(NodeStatus.ServerStatus::sinceExact);
     }
 }

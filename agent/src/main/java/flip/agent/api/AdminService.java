@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * loop of the node must not call.
  */
 public interface AdminService {
-    /** Reports the status of this server. */
+    /** Reports the latest snapshot of this server, with its age. Never waits for the node. */
     StatusReport status();
 
     /**

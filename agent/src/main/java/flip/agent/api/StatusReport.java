@@ -1,5 +1,7 @@
 package flip.agent.api;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -264,6 +266,69 @@ public record StatusReport(
      * @param trouble why they cannot be written; empty when they can
      */
     public record Disk(long behind, String trouble) {}
+
+    /**
+     * Returns whether this server serves a datum now. Under {@code stop} that ends with the lease,
+     * even if the node has stalled and still lists the datum as alive.
+     */
+    public boolean serves(String system, String datum) {
+        SystemReport ofSystem = systems.get(system);
+        if (ofSystem == null || (ofSystem.noQuorumPolicy().equals("stop") && !lease.held())) {
+            return false;
+        }
+        DatumReport ofDatum = ofSystem.data().get(datum);
+        return ofDatum != null && ofDatum.here().equals("alive");
+    }
+
+    /**
+     * Returns this report as it stands some time later.
+     *
+     * @param maxAge age above which the node has stalled. It has then reached no voter in time
+     * @param leaseLeft time from now until the lease ends
+     */
+    public StatusReport aged(Duration age, Duration maxAge, Duration leaseLeft) {
+        boolean stalled = age.compareTo(maxAge) > 0;
+        boolean leased = lease.held() && leaseLeft.compareTo(Duration.ZERO) > 0;
+        List<Problem> all = new ArrayList<>(problems);
+        if (stalled) {
+            String message =
+                    "the agent of %s has stalled: this status is %d ms old"
+                            .formatted(server, age.toMillis());
+            all.add(
+                    0,
+                    Problem.of(ProblemCode.NODE_STALLED, message)
+                            .with("server", server)
+                            .with("age_ms", age.toMillis()));
+        }
+        return new StatusReport(
+                server,
+                time,
+                age.toMillis(),
+                agent,
+                stalled ? Health.CRITICAL : health,
+                outages,
+                List.copyOf(all),
+                warnings,
+                orders,
+                phase,
+                identity,
+                incarnation,
+                clusterId,
+                generation,
+                epoch,
+                settled,
+                configurationVersion,
+                stalled ? new Quorum(quorum.need(), 0, quorum.voters()) : quorum,
+                stalled ? 0 : failuresTolerated,
+                new Lease(leased, leased ? leaseLeft.toMillis() : 0),
+                waitingFor,
+                servers,
+                systems,
+                drivers,
+                layers,
+                counters,
+                disk);
+    }
 
     /** The text that is sent. */
     public String toJson() {

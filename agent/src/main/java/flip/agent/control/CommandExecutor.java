@@ -99,7 +99,7 @@ public final class CommandExecutor {
     }
 
     public ConfigReport config() {
-        Agreed agreed = proposals.agreed();
+        Agreed agreed = proposals.lastAgreed();
         configReconciler.scheduleReconcile();
         ClusterSpec clusterSpec = agreed.clusterSpec();
         return new ConfigReport(
@@ -113,7 +113,7 @@ public final class CommandExecutor {
     }
 
     public Explanation explain(String system, String datum) {
-        Agreed agreed = proposals.agreed();
+        Agreed agreed = proposals.lastAgreed();
         return Explanation.of(agreed.clusterSpec(), agreed.view(), system, datum);
     }
 

@@ -1,9 +1,7 @@
 package flip.agent.control;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import flip.agent.api.AdminService;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
@@ -16,42 +14,33 @@ import flip.agent.api.KeyReport;
 import flip.agent.api.MetricsResponse;
 import flip.agent.api.PlanPreview;
 import flip.agent.api.Problem;
-import flip.agent.api.ProblemCode;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
-import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.Subscription;
 import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
 import flip.agent.metrics.MetricsExporter;
 import flip.agent.metrics.MoveCounter;
-import flip.agent.net.NetworkPaths;
 import flip.agent.os.FlipVersion;
 import flip.agent.runtime.NodeGateway;
+import flip.agent.runtime.NodeSnapshot;
 import flip.agent.runtime.RunningNode;
 import flip.agent.telemetry.EventJournal;
 import flip.membership.protocol.ServerId;
-import flip.membership.protocol.View;
 import flip.systems.Event;
-import flip.systems.NodeStatus;
-import flip.systems.catalog.ClusterSpec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Answers what the management socket asks. The node is asked on its own event loop. */
+/** Answers what the management socket asks. Readers get the latest snapshot of the node. */
 public final class DefaultAdminService implements AdminService {
-    private final long startedAt = System.nanoTime();
+
     private final NodeGateway link;
     private final CommandExecutor commandExecutor;
     private final StepRecorder stepRecorder;
@@ -59,7 +48,7 @@ public final class DefaultAdminService implements AdminService {
     private final Supplier<MetricsExporter> exporter =
             Suppliers.memoize(
                     () -> new MetricsExporter(this::status, moves, MetricsExporter.CACHE_TIME));
-    private final List<Supplier<List<Problem>>> problemSources = new CopyOnWriteArrayList<>();
+    private final StatusReader statusReader = new StatusReader();
     private volatile Optional<EventJournal> events = Optional.empty();
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
 
@@ -87,7 +76,7 @@ public final class DefaultAdminService implements AdminService {
      * must not block.
      */
     public void addProblemSource(Supplier<List<Problem>> source) {
-        problemSources.add(source);
+        statusReader.addProblemSource(source);
     }
 
     /** Takes another node, with its drivers, to answer for. */
@@ -99,65 +88,13 @@ public final class DefaultAdminService implements AdminService {
 
     @Override
     public StatusReport status() {
-        return link.query(this::report).get();
-    }
-
-    /**
-     * Collects what a report is made of, which takes a moment. To make the report of thousands of
-     * data takes too long for the event loop, which has to renew the lease.
-     */
-    private Supplier<StatusReport> report(RunningNode present) {
-        NodeStatus status = present.node().status();
-        ClusterSpec clusterSpec = present.node().clusterSpec();
-        Map<String, DriverReport> known =
-                Maps.transformValues(drivers.get(), DefaultAdminService::toReport);
-        Map<String, Long> counts = counts(present);
-        Optional<String> diskTrouble = present.node().disk().problem();
-        List<Problem> problems = new ArrayList<>(present.hostProblems());
-        problemSources.forEach(source -> problems.addAll(source.get()));
-        present.node()
-                .node()
-                .healthProblems()
-                .forEach(it -> problems.add(Problem.of(ProblemCode.UNFIT, it)));
-        present.node()
-                .node()
-                .linkProblems()
-                .forEach(it -> problems.add(Problem.of(ProblemCode.LINK_SILENT, it)));
-        List<NetworkPaths.LostPath> lostPaths = present.lostPaths();
-        return () ->
-                StatusReportBuilder.report(
-                        status,
-                        new StatusReportBuilder.AgentPart(
-                                new StatusReport.AgentProcess(
-                                        FlipVersion.ofJar(),
-                                        ProcessHandle.current().pid(),
-                                        (System.nanoTime() - startedAt) / 1_000_000),
-                                counts,
-                                known,
-                                SafetyLayers.of(
-                                        clusterSpec,
-                                        status.self(),
-                                        known,
-                                        status.outdatedSystems()),
-                                diskTrouble,
-                                problems,
-                                lostPaths,
-                                clusterSpec.configuration().roster().servers(),
-                                Instant.now(),
-                                clusterSpec.configuration().file().version(),
-                                clusterSpec.revision().constraints(),
-                                clusterSpec.systems().values()));
+        return statusReader.read(link.running(), drivers);
     }
 
     @Override
     public String plan(List<String> down, List<String> up) {
-        return link.<Supplier<String>>query(
-                        present -> {
-                            View view = present.node().view();
-                            ClusterSpec clusterSpec = present.node().clusterSpec();
-                            return () -> PlanPreview.answer(clusterSpec, view, down, up).toJson();
-                        })
-                .get();
+        NodeSnapshot snapshot = link.running().snapshot();
+        return PlanPreview.answer(snapshot.clusterSpec(), snapshot.view(), down, up).toJson();
     }
 
     public void attach(EventJournal file) {
@@ -252,21 +189,5 @@ public final class DefaultAdminService implements AdminService {
                 present ->
                         RecoveryReport.of(
                                 present.node().node().recovery(), present.node().status()));
-    }
-
-    private static Map<String, Long> counts(RunningNode present) {
-        Map<String, Long> all = new TreeMap<>();
-        present.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
-        return all;
-    }
-
-    private static DriverReport toReport(DriverStatus status) {
-        return new DriverReport(
-                Ascii.toLowerCase(status.phase().name()),
-                status.age().toMillis(),
-                status.pid(),
-                status.capabilities(),
-                status.hasLastWill(),
-                status.problem());
     }
 }

@@ -17,7 +17,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.NodeStatus.GroupStatus;
-import flip.systems.NodeStatus.HoldingState;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.catalog.Constraint;
@@ -27,9 +26,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Finds the problems in the status of a node. */
 final class ProblemFinder {
@@ -37,7 +38,7 @@ final class ProblemFinder {
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Most data that are named for one code. Thousands may fail for one reason. */
-    static final int MAX_DATA_PER_CODE = 10;
+    private static final int MAX_DATA_PER_CODE = 10;
 
     private final NodeStatus status;
     private final ServerId self;
@@ -164,11 +165,7 @@ final class ProblemFinder {
     private void addTold(ServerId id, Header.Problem told) {
         boolean own = id.equals(self);
         switch (told) {
-            case DATA_MISSING -> {
-                if (!own) {
-                    add(ProblemCode.NOT_HELD, id, "does not have all of its data yet");
-                }
-            }
+            case DATA_MISSING -> {} // Each datum gets a problem of its own.
             case DISK -> {
                 if (!own) {
                     add(
@@ -185,11 +182,14 @@ final class ProblemFinder {
                             "holds data with former settings: `flip status` there says why");
                 }
             }
-            case OTHER_FILE ->
+            case OTHER_FILE -> {
+                if (!own) {
                     add(
                             ProblemCode.CONFIG_DRIFT,
                             id,
                             "has a configuration file that is not in force: `flip status` there says why");
+                }
+            }
             case SLOW_DISK ->
                     add(
                             ProblemCode.DISK_SLOW,
@@ -210,25 +210,88 @@ final class ProblemFinder {
                 .forEach(
                         (datum, here) -> {
                             DatumName name = new DatumName(system, datum);
-                            addPlacement(name, group, here);
+                            addPlacement(name, group);
                             addFailure(name, here);
                         });
     }
 
-    private void addPlacement(DatumName name, GroupStatus group, DatumStatus here) {
-        if (group.outage() != Outage.NONE && hasQuorum()) {
+    private void addPlacement(DatumName name, GroupStatus group) {
+        // Without a quorum, all data may be on no server. One problem says that already.
+        boolean isOutage = group.outage() != Outage.NONE && hasQuorum();
+        if (isOutage && group.owners().isEmpty()) {
             add(
-                    group.owners().isEmpty()
-                            ? Problem.of(
-                                            ProblemCode.NO_ELIGIBLE_SERVER,
-                                            "nobody can hold " + describe(name))
-                                    .withDatum(name)
-                            : problem(ProblemCode.OUTAGE, name, "is on no server"));
-        } else if (group.owners().contains(self)
-                && here.state() != HoldingState.ALIVE
-                && here.failures() == 0) {
-            addHere(problem(ProblemCode.NOT_HELD, name, "is not on " + self + " yet"));
+                    Problem.of(ProblemCode.NO_ELIGIBLE_SERVER, "nobody can hold " + describe(name))
+                            .withDatum(name));
         }
+        for (ServerId owner : group.owners()) {
+            if (isOutage || (!group.holders().contains(owner) && isLacking(owner))) {
+                Cause cause = cause(name, group, owner);
+                String verb = group.outage() == Outage.CERTAIN ? "is" : "may be";
+                Problem problem =
+                        isOutage
+                                ? problem(
+                                        ProblemCode.OUTAGE,
+                                        name,
+                                        verb + " on no server: " + cause.text())
+                                : problem(
+                                        ProblemCode.NOT_HELD,
+                                        name,
+                                        "is not on " + owner + " yet: " + cause.text());
+                add(
+                        problem.with("server", owner)
+                                .with("cause", cause.label())
+                                .withRemedy(cause.remedy()));
+            }
+        }
+    }
+
+    /** Returns whether a server says that it lacks data. Its silence is another problem. */
+    private boolean isLacking(ServerId id) {
+        ServerStatus server = status.servers().get(id);
+        return id.equals(self)
+                || (server != null
+                        && !server.suspected()
+                        && server.problems().contains(Header.Problem.DATA_MISSING));
+    }
+
+    /** Why an owner lacks a datum. */
+    private record Cause(String label, String text, String remedy) {}
+
+    private Cause cause(DatumName name, GroupStatus group, ServerId owner) {
+        ServerStatus server = status.servers().get(owner);
+        if (server == null || server.suspected()) {
+            return new Cause(
+                    "unreachable",
+                    owner + " does not answer",
+                    "Check " + owner + ", and the network to it.");
+        }
+        if (!server.leased()) {
+            return new Cause(
+                    "no_lease",
+                    owner + " has no lease",
+                    "Check that " + owner + " reaches a quorum of voters.");
+        }
+        if (agent.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE)) {
+            return new Cause("paused", "flip is paused", "Run `flip resume`.");
+        }
+        Optional<ServerId> former =
+                Stream.concat(group.releasing().stream(), group.blockedBy().stream()).findFirst();
+        if (former.isPresent()) {
+            return new Cause(
+                    "release",
+                    former.get() + " has not released it",
+                    "If this lasts, look for a slow or failing `down` on " + former.get() + ".");
+        }
+        if (Objects.requireNonNull(status.systems().get(name.system())).awaitsFence()) {
+            return new Cause(
+                    "fence",
+                    "the fence of a lost server has not succeeded",
+                    "Look for the output of `fence` in the logs.");
+        }
+        return new Cause(
+                "acquire",
+                "`alive` has not succeeded on " + owner,
+                "If this lasts, read the log of " + owner + ".");
     }
 
     private void addFailure(DatumName name, DatumStatus here) {
@@ -276,6 +339,13 @@ final class ProblemFinder {
                         .with("fitness", health.fitness().word()));
     }
 
+    /** The view has only the worst check of a system, and only with a quorum. */
+    private void addOwnCheck(String system, HealthCondition check) {
+        if (!check.reason().equals(status.view().conditionsOf(self).healthOf(system).reason())) {
+            addHealth(self, system, check);
+        }
+    }
+
     private void addExclusion(Exclusion exclusion) {
         Set<String> data =
                 Optional.ofNullable(status.systems().get(exclusion.system()))
@@ -302,9 +372,13 @@ final class ProblemFinder {
                                                 ProblemCode.ADDRESS_CONFLICT,
                                                 name,
                                                 "is also claimed by " + rival)));
-        for (NetworkPaths.LostPath path : agent.lostPaths()) {
+        for (NetworkPaths.LostPath path : agent.probes().lostPaths()) {
             add(Problem.of(ProblemCode.PATH_LOST, path.sentence()).with("server", path.server()));
         }
+        agent.probes().failingChecks().forEach(this::addOwnCheck);
+        agent.probes()
+                .silentLinks()
+                .forEach(why -> addHere(Problem.of(ProblemCode.LINK_SILENT, why)));
         agent.diskTrouble().ifPresent(why -> addHere(Problem.of(ProblemCode.DISK_FAILED, why)));
         agent.problems().forEach(this::addHere);
     }

@@ -33,12 +33,18 @@ final class ProposalSubmitter {
 
     /** The agreement in force. */
     Agreed agreed() {
-        return cluster.agreed()
-                .orElseThrow(
-                        () ->
-                                new CommandException(
-                                        CommandException.REFUSED,
-                                        "this server has not joined a cluster yet: `flip status` says why"));
+        return cluster.agreed().orElseThrow(ProposalSubmitter::notJoined);
+    }
+
+    /** The same, without a wait for the node. */
+    Agreed lastAgreed() {
+        return cluster.lastAgreed().orElseThrow(ProposalSubmitter::notJoined);
+    }
+
+    private static CommandException notJoined() {
+        return new CommandException(
+                CommandException.REFUSED,
+                "this server has not joined a cluster yet: `flip status` says why");
     }
 
     /** The same, after a short wait for a document that is on its way. */

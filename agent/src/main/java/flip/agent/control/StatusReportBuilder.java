@@ -21,6 +21,7 @@ import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.api.StatusReport.SystemReport;
 import flip.agent.net.NetworkPaths;
 import flip.agent.os.IpAddress;
+import flip.agent.runtime.NodeSnapshot;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -32,6 +33,7 @@ import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +54,7 @@ public final class StatusReportBuilder {
      * @param layers protection of each system that this server carries
      * @param diskTrouble why the persistent state cannot be written
      * @param problems of this server that only the agent sees
-     * @param lostPaths addresses of other servers from which nothing arrives
+     * @param probes what this server has found by itself
      * @param servers in force
      * @param time of day of the status
      * @param fileVersion {@code version} of the configuration in force
@@ -66,7 +68,7 @@ public final class StatusReportBuilder {
             Map<String, LayersReport> layers,
             Optional<String> diskTrouble,
             List<Problem> problems,
-            List<NetworkPaths.LostPath> lostPaths,
+            NodeSnapshot.Probes probes,
             Collection<Server> servers,
             Instant time,
             long fileVersion,
@@ -111,8 +113,8 @@ public final class StatusReportBuilder {
                 servers(status, agentPart),
                 systems(status, resources),
                 agentPart.drivers(),
-                agentPart.layers(),
-                counters,
+                Collections.unmodifiableMap(agentPart.layers()),
+                Collections.unmodifiableMap(counters),
                 new Disk(status.persistedBehind(), agentPart.diskTrouble().orElse("")));
     }
 
@@ -135,7 +137,7 @@ public final class StatusReportBuilder {
                 }
             }
         }
-        return outages;
+        return List.copyOf(outages);
     }
 
     private static OrderReport order(Constraint order) {
@@ -161,7 +163,13 @@ public final class StatusReportBuilder {
                 .forEach(
                         (id, server) ->
                                 servers.put(id.value(), server(id, server, status, agentPart)));
-        return servers;
+        return Collections.unmodifiableMap(servers);
+    }
+
+    private static List<LinkReport> interfaces(AgentPart agentPart) {
+        return agentPart.probes().links().entrySet().stream()
+                .map(it -> new LinkReport(it.getKey(), it.getValue()))
+                .toList();
     }
 
     private static List<LinkReport> paths(
@@ -169,7 +177,7 @@ public final class StatusReportBuilder {
         // Two servers without a vote seldom talk, so silence alone means nothing.
         boolean answers = server.reached() || (server.state().equals("up") && !server.suspected());
         List<InetAddress> lost =
-                agentPart.lostPaths().stream()
+                agentPart.probes().lostPaths().stream()
                         .filter(it -> it.server().equals(id))
                         .map(NetworkPaths.LostPath::from)
                         .toList();
@@ -199,7 +207,7 @@ public final class StatusReportBuilder {
         return new ServerReport(
                 server.state(),
                 server.since().toMillis(),
-                false,
+                server.sinceExact(),
                 server.incarnation(),
                 server.voter(),
                 server.reached(),
@@ -210,8 +218,8 @@ public final class StatusReportBuilder {
                 server.settled(),
                 server.suspected(),
                 server.voter() && checks.isEmpty(),
-                checks,
-                id.equals(status.self()) ? List.of() : paths(id, server, agentPart));
+                Collections.unmodifiableMap(checks),
+                id.equals(status.self()) ? interfaces(agentPart) : paths(id, server, agentPart));
     }
 
     private static Map<String, SystemReport> systems(
@@ -225,7 +233,7 @@ public final class StatusReportBuilder {
                                         system(
                                                 system,
                                                 resources.getOrDefault(name, Resource.DATUM))));
-        return systems;
+        return Collections.unmodifiableMap(systems);
     }
 
     private static SystemReport system(NodeStatus.SystemStatus system, Resource resource) {
@@ -235,7 +243,11 @@ public final class StatusReportBuilder {
                         (name, group) ->
                                 group.data()
                                         .forEach((id, it) -> data.put(id, datum(name, group, it))));
-        return new SystemReport(lower(system.kind()), resource, lower(system.policy()), data);
+        return new SystemReport(
+                lower(system.kind()),
+                resource,
+                lower(system.policy()),
+                Collections.unmodifiableMap(data));
     }
 
     private static DatumReport datum(
@@ -243,7 +255,7 @@ public final class StatusReportBuilder {
         return new DatumReport(
                 name,
                 names(group.owners()),
-                group.outage() == Outage.NONE ? names(group.owners()) : List.of(),
+                names(group.holders()),
                 lower(datum.state()),
                 datum.failures(),
                 datum.lastFailure().orElse(""),

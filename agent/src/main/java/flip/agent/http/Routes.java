@@ -102,8 +102,9 @@ final class Routes {
     }
 
     private Response healthOfDatum(Request request) {
+        StatusReport report = service.status();
         StatusReport.DatumReport datum =
-                Optional.ofNullable(service.status().systems().get(request.text("system")))
+                Optional.ofNullable(report.systems().get(request.text("system")))
                         .flatMap(
                                 system ->
                                         Optional.ofNullable(
@@ -114,7 +115,8 @@ final class Routes {
                                                 404,
                                                 "not_found",
                                                 "no such datum is configured; write /health/SYSTEM/DATUM"));
-        return verdict(request, datum.here().equals("alive"), Map.of("here", datum.here()), datum);
+        boolean serves = report.serves(request.text("system"), request.text("datum"));
+        return verdict(request, serves, Map.of("here", datum.here()), datum);
     }
 
     private static Response verdict(Request request, boolean isUp, Object summary, Object details) {

@@ -40,6 +40,11 @@ public interface ClusterAccess {
     /** Empty before a cluster is formed, and while its document is on its way. */
     Optional<Agreed> agreed();
 
+    /** The same from the latest snapshot, for readers. This call does not wait. */
+    default Optional<Agreed> lastAgreed() {
+        return agreed();
+    }
+
     /** Reason why that document would be refused now; empty when there is none. */
     Optional<String> whyNot(ClusterSpec next);
 

@@ -36,14 +36,25 @@ public final class NodeGateway implements ClusterAccess {
         running = Optional.of(present);
     }
 
-    /** Asks the node, and waits for the answer. */
+    /** The node that runs now. Throws {@link IllegalStateException} before the first. */
+    public RunningNode running() {
+        return running.orElseThrow(
+                () -> new IllegalStateException("the agent is starting; try again"));
+    }
+
+    /**
+     * Asks the node, and waits for the answer. The snapshot is then at least as new as the answer,
+     * so a status shows the effect of a command that has ended.
+     */
     public <T> T query(Function<RunningNode, T> question) {
-        RunningNode present =
-                running.orElseThrow(
-                        () -> new IllegalStateException("the agent is starting; try again"));
+        RunningNode present = running();
         try {
             return CompletableFuture.supplyAsync(
-                            () -> question.apply(present), present.node()::execute)
+                            () -> {
+                                present.node().snapshots().flush();
+                                return question.apply(present);
+                            },
+                            present.node()::execute)
                     .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (RejectedExecutionException e) {
@@ -66,13 +77,24 @@ public final class NodeGateway implements ClusterAccess {
         return query(
                 present -> {
                     NodeLoop loop = present.node();
-                    return Optional.of(new Agreed(loop.view(), loop.clusterSpec(), loop.isLeased()))
-                            .filter(
-                                    it ->
-                                            it.view().isFormed()
-                                                    && ClusterSpecCache.isOf(
-                                                            it.view(), it.clusterSpec()));
+                    return inForce(new Agreed(loop.view(), loop.clusterSpec(), loop.isLeased()));
                 });
+    }
+
+    @Override
+    public Optional<Agreed> lastAgreed() {
+        RunningNode present = running();
+        NodeSnapshot snapshot = present.snapshot();
+        boolean leased = present.node().remainingLease().compareTo(Duration.ZERO) > 0;
+        return inForce(new Agreed(snapshot.view(), snapshot.clusterSpec(), leased));
+    }
+
+    private static Optional<Agreed> inForce(Agreed agreed) {
+        return Optional.of(agreed)
+                .filter(
+                        it ->
+                                it.view().isFormed()
+                                        && ClusterSpecCache.isOf(it.view(), it.clusterSpec()));
     }
 
     @Override
@@ -118,7 +140,7 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public List<ServerId> behind(long epoch) {
-        return query(present -> present.node().node().status(present.node().now()).behind(epoch));
+        return query(RunningNode::snapshot).status().get().behind(epoch);
     }
 
     @Override

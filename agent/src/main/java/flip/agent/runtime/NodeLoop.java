@@ -69,6 +69,7 @@ public final class NodeLoop implements World {
     private final ControlMessageHandler controlMessages;
     private final Inbox inbox;
     private final NodeTimer timer;
+    private final SnapshotPublisher snapshots;
     private final ClockJumpDetector clockJumpDetector;
     private final World recorded;
     private final List<String> unsafe;
@@ -139,6 +140,7 @@ public final class NodeLoop implements World {
                         loop,
                         number -> guarded(() -> dispatch(new Event.Persisted(number))),
                         nodeServices.broken());
+        this.snapshots = new SnapshotPublisher(loop, this::capture);
         this.clockJumpDetector =
                 new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
     }
@@ -214,6 +216,33 @@ public final class NodeLoop implements World {
         return controlMessages;
     }
 
+    SnapshotPublisher snapshots() {
+        return snapshots;
+    }
+
+    private NodeSnapshot capture() {
+        return new NodeSnapshot(
+                System.nanoTime(),
+                Instant.now(),
+                node.captureStatus(clock.now()),
+                view(),
+                clusterSpec,
+                node.ownFile(),
+                new NodeSnapshot.Probes(
+                        node.healthProblems(),
+                        node.links(),
+                        node.linkProblems(),
+                        List.copyOf(addresses.lostPaths())));
+    }
+
+    /**
+     * Time left of the lease as of the last step; not positive without one. Any thread may call
+     * this.
+     */
+    public Duration remainingLease() {
+        return leaseLeft.get();
+    }
+
     /** Status of the node. Only on the event loop. */
     public NodeStatus status() {
         return node.status(clock.now());
@@ -246,6 +275,7 @@ public final class NodeLoop implements World {
     void stop() {
         over = true;
         timer.cancel();
+        snapshots.stop();
         health.stop();
         clockJumpDetector.close();
     }
@@ -304,6 +334,7 @@ public final class NodeLoop implements World {
         Moment now = clock.now();
         nodeServices.stepRecorder().stepBegins(now, event);
         long epoch = view().epoch();
+        long reconciliations = node.reconciliations();
         node.step(now, event, recorded);
         leaseLeft = clock.left(node.leaseUntil());
         refreshClusterSpec();
@@ -311,6 +342,7 @@ public final class NodeLoop implements World {
         unsent.forEach(Runnable::run);
         unsent.clear();
         nodeServices.stepRecorder().stepEnded();
+        snapshots.stepped(node.reconciliations() != reconciliations);
         if (view().epoch() != epoch) {
             // By now, addresses that have moved away are no longer watched.
             nodeServices.watch().announceAll();

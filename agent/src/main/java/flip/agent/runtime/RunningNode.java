@@ -36,8 +36,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,11 +77,11 @@ public final class RunningNode implements AutoCloseable {
     /** Held addresses that were not here at the last look. Only on the event loop. */
     private ImmutableSet<DatumName> gone = ImmutableSet.of();
 
-    /** When addresses were gone at two looks in a row. Only on the event loop. */
-    private final Map<DatumName, Long> removedNanos = new TreeMap<>();
+    /** When addresses were gone at two looks in a row. */
+    private final Map<DatumName, Long> removedNanos = new ConcurrentSkipListMap<>();
 
-    /** Addresses of this host at the last look, whoever put them there. Only on the event loop. */
-    private ImmutableSet<DatumName> present = ImmutableSet.of();
+    /** Addresses of this host at the last look, whoever put them there. */
+    private volatile ImmutableSet<DatumName> present = ImmutableSet.of();
 
     /** Addresses of other servers that were here at the last look. Only on the event loop. */
     private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
@@ -199,12 +199,17 @@ public final class RunningNode implements AutoCloseable {
         return node.nodeExit();
     }
 
+    /** The latest snapshot. Any thread may call this. */
+    public NodeSnapshot snapshot() {
+        return node.snapshots().latest();
+    }
+
     public NodeLoop node() {
         return node;
     }
 
     /** Only on the event loop. */
-    public List<NetworkPaths.LostPath> lostPaths() {
+    List<NetworkPaths.LostPath> lostPaths() {
         return List.copyOf(addresses.lostPaths());
     }
 
@@ -224,7 +229,7 @@ public final class RunningNode implements AutoCloseable {
         removedNanos
                 .keySet()
                 .forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
-        if (!node.view().isFormed()) {
+        if (!snapshot().view().isFormed()) {
             present.forEach(
                     name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
         }

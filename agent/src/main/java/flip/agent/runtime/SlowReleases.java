@@ -52,8 +52,8 @@ final class SlowReleases implements AutoCloseable {
     /** Data that were really acquired. A quick {@code down} of any other proves nothing. */
     private final Set<DatumName> acquired = new HashSet<>();
 
-    private ImmutableSet<DatumName> relyingOnDown = ImmutableSet.of();
-    private Duration guard = Duration.ZERO;
+    private volatile ImmutableSet<DatumName> relyingOnDown = ImmutableSet.of();
+    private volatile Duration guard = Duration.ZERO;
 
     SlowReleases(Path dataDir) {
         file = new SideFile(dataDir.resolve("slow-releases"));

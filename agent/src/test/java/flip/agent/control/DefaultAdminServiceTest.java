@@ -1,54 +1,91 @@
 package flip.agent.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import flip.agent.config.Settings;
-import flip.agent.driver.DriverStatus;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.StatusReport;
 import flip.agent.runtime.SingleNodeFixture;
+import flip.systems.Event;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks which thread makes the answers for the management socket. */
+/** Readers get a snapshot, and never wait for the node. */
 class DefaultAdminServiceTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS);
+
     private final SingleNodeFixture one;
+    private final Path folder;
 
     DefaultAdminServiceTest(@TempDir Path folder) {
         one = new SingleNodeFixture(folder);
+        this.folder = folder;
     }
 
-    /**
-     * With thousands of data this takes too long for the event loop, which has to renew the lease.
-     */
     @Test
-    void aReportIsNotMadeOnTheEventLoopOfTheNode() throws Exception {
-        Settings settings = one.settings(1);
-        DefaultAdminService adminService = one.overview();
-        List<String> iterating = new ArrayList<>();
-        Map<String, DriverStatus> states =
-                new TreeMap<>() {
-                    private static final long serialVersionUID = 1;
-
-                    @Override
-                    public void forEach(BiConsumer<? super String, ? super DriverStatus> each) {
-                        iterating.add(Thread.currentThread().getName());
-                    }
-                };
+    void aStalledNodeIsCriticalAndServesNothingUnderStop() throws Exception {
+        for (String name : List.of("up", "down")) {
+            Files.setPosixFilePermissions(
+                    Files.writeString(folder.resolve(name), "#!/bin/sh\n"),
+                    PosixFilePermissions.fromString("rwx------"));
+        }
+        DefaultAdminService service = one.overview();
+        Semaphore stall = new Semaphore(0);
 
         one.live(
-                settings,
+                one.holding(),
                 running -> {
-                    adminService.attach(running, () -> states);
-
-                    assertThat(adminService.status().server()).isEqualTo("a");
-                    assertThat(adminService.plan(List.of(), List.of())).contains("systems");
+                    await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
+                    running.node().execute(stall::acquireUninterruptibly);
+                    try {
+                        StatusReport stalled =
+                                await().atMost(TIMEOUT)
+                                        .until(
+                                                service::status,
+                                                it -> it.ageMs() > 1000 && !it.lease().held());
+                        assertThat(stalled.health()).isEqualTo(StatusReport.Health.CRITICAL);
+                        assertThat(stalled.problems())
+                                .extracting(Problem::code)
+                                .startsWith(ProblemCode.NODE_STALLED);
+                        assertThat(stalled.serves("job", "1")).isFalse();
+                        assertThat(service.plan(List.of(), List.of())).contains("job");
+                        assertThat(service.config().server()).isEqualTo("a");
+                        assertThat(service.explain("job", "1").datum()).isEqualTo("1");
+                    } finally {
+                        stall.release();
+                    }
+                    await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
                 });
+    }
 
-        assertThat(iterating).containsExactly(Thread.currentThread().getName());
+    @Test
+    void theStatusSaysWhyTheOwnFileIsNotInForce() throws Exception {
+        DefaultAdminService service = one.overview();
+        Event other = new Event.ConfigRead(one.holding().clusterSpec().configuration().text());
+
+        one.live(
+                one.settings(1),
+                running -> {
+                    await().atMost(TIMEOUT).until(() -> service.status().lease().held());
+                    running.submit(other);
+
+                    await().atMost(TIMEOUT)
+                            .untilAsserted(
+                                    () ->
+                                            assertThat(service.status().problems())
+                                                    .singleElement()
+                                                    .extracting(Problem::message)
+                                                    .asString()
+                                                    .contains(
+                                                            "it changes cluster.system",
+                                                            "its `version` is still 1"));
+                });
     }
 }

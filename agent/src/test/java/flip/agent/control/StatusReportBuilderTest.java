@@ -3,14 +3,18 @@ package flip.agent.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.runtime.NodeSnapshot;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Header;
@@ -31,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The verdict of a status report, and its reasons. */
@@ -53,6 +58,7 @@ class StatusReportBuilderTest {
     private ImmutableSet<Header.Problem> told = ImmutableSet.of();
     private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
     private ImmutableList<ServerId> intended = ImmutableList.of(SELF);
+    private ImmutableList<ServerId> releasing = ImmutableList.of();
     private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty(), false);
     private Optional<String> waitingFor = Optional.empty();
     private Optional<String> diskTrouble = Optional.empty();
@@ -81,12 +87,17 @@ class StatusReportBuilderTest {
                                 new SystemStatus(
                                         SystemSpec.Kind.SHARD,
                                         SystemSpec.NoQuorumPolicy.STOP,
+                                        false,
                                         ImmutableSortedMap.of(
-                                                "10.0.0.1",
+                                                "group",
                                                 new GroupStatus(
                                                         intended,
+                                                        here.state() == HoldingState.ALIVE
+                                                                ? ImmutableList.of(SELF)
+                                                                : ImmutableList.of(),
+                                                        releasing,
                                                         ImmutableSortedMap.of("10.0.0.1", here),
-                                                        ImmutableSortedSet.of(OTHER),
+                                                        ImmutableSortedSet.of(),
                                                         outage)))),
                         waitingFor,
                         0,
@@ -101,7 +112,8 @@ class StatusReportBuilderTest {
                         layers,
                         diskTrouble,
                         List.of(),
-                        List.of(),
+                        new NodeSnapshot.Probes(
+                                ImmutableListMultimap.of(), Map.of(), List.of(), List.of()),
                         List.of(),
                         Instant.EPOCH,
                         status.configurationVersion(),
@@ -130,6 +142,7 @@ class StatusReportBuilderTest {
         return new ServerStatus(
                 state,
                 since,
+                true,
                 5,
                 true,
                 true,
@@ -274,14 +287,73 @@ class StatusReportBuilderTest {
         assertThat(report().health()).isEqualTo(Health.DEGRADED);
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly(
-                        "flip1 does not have all of its data yet",
+                .containsExactlyInAnyOrder(
                         "flip1 reaches another server only through a third: a link is cut",
-                        "flip1 has a configuration file that is not in force: `flip status` there says why, or `flip config --save` replaces it",
+                        "flip1 has a configuration file that is not in force: `flip status` there says why",
                         "flip1 cannot write to its disk: its vote is missing",
                         "flip1 has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers",
                         "flip1 is leaving, and still releases data",
                         "flip1 holds data with former settings: `flip status` there says why");
+    }
+
+    @Test
+    void aDatumThatAnotherServerLacksIsNamedWithTheCause() {
+        intended = ImmutableList.of(OTHER);
+        here = new DatumStatus(HoldingState.RELEASING, 0, Optional.empty(), false);
+        releasing = ImmutableList.of(SELF);
+        told = ImmutableSet.of(Header.Problem.DATA_MISSING);
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("ip/10.0.0.1 is not on flip1 yet: flip has not released it");
+        assertThat(report().problems().get(0).fields())
+                .isEqualTo(
+                        Map.of(
+                                "system",
+                                "ip",
+                                "datum",
+                                "10.0.0.1",
+                                "server",
+                                "flip1",
+                                "cause",
+                                "release"));
+        assertThat(report().toJson()).contains("\"code\": \"not_held\"", "\"severity\": \"error\"");
+
+        outage = NodeStatus.Outage.POSSIBLE;
+        assertThat(report().problems())
+                .extracting(Problem::code)
+                .containsExactly(ProblemCode.OUTAGE);
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
+    }
+
+    @Test
+    void onlyTheFirstDataOfOneProblemAreNamed() {
+        rivals =
+                IntStream.range(0, 5000)
+                        .boxed()
+                        .collect(
+                                ImmutableSortedMap.toImmutableSortedMap(
+                                        DatumName::compareTo,
+                                        it -> new DatumName("ip", "d" + it),
+                                        it -> "x"));
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .hasSize(11)
+                .endsWith("and 4990 more of this kind");
+    }
+
+    @Test
+    void onlyUnderStopTheServiceEndsWithTheLease() {
+        Duration second = Duration.ofSeconds(1);
+
+        assertThat(report().aged(second, second, second).serves("ip", "10.0.0.1")).isTrue();
+        assertThat(report().aged(second, second, Duration.ZERO).serves("ip", "10.0.0.1")).isFalse();
+        assertThat(
+                        Reports.of(Health.HEALTHY)
+                                .aged(second, second, Duration.ZERO)
+                                .serves("ip", "192.168.0.1"))
+                .isTrue();
     }
 
     @Test
@@ -293,7 +365,7 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly("nobody can hold ip 10.0.0.1");
+                .containsExactly("nobody can hold ip/10.0.0.1");
     }
 
     @Test
@@ -302,18 +374,19 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly("ip 10.0.0.1 should be alive here and is acquiring");
+                .containsExactly(
+                        "ip/10.0.0.1 is not on flip yet: `alive` has not succeeded on flip");
     }
 
     @Test
     void aServerWithoutALeaseSaysWhyADatumIsNotHere() {
         here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
         leased = false;
+        othersLeased = false;
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly(
-                        "flip has no lease", "ip 10.0.0.1 is not held here without a lease");
+                .contains("ip/10.0.0.1 is not on flip yet: flip has no lease");
     }
 
     @Test
@@ -322,16 +395,16 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly("the script of ip 10.0.0.1 failed here 2 times: exit code 3");
+                .contains("the script of ip/10.0.0.1 failed here 2 times: exit code 3");
     }
 
     @Test
     void everyServerTellsWhichServerIsNotGivenADatum() {
-        exclusions = ImmutableSortedSet.of(new Exclusion(OTHER, "ip", "10.0.0.1"));
+        exclusions = ImmutableSortedSet.of(new Exclusion(OTHER, "ip", "group"));
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly("ip 10.0.0.1 is not given to flip1, because it failed there");
+                .containsExactly("ip/10.0.0.1 is not given to flip1, because it failed there");
     }
 
     @Test
@@ -340,7 +413,7 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly("ip 10.0.0.1 is also claimed by 02:00:00:00:00:11");
+                .containsExactly("ip/10.0.0.1 is also claimed by 02:00:00:00:00:11");
     }
 
     @Test

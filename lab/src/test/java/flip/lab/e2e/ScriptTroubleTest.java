@@ -31,7 +31,7 @@ class ScriptTroubleTest {
 
         assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "\\b7\\b"));
         assertSomebodySays(Pattern.compile("the disk is on fire"));
-        fixture.awaitProblem("flip2", "does not have all of its data");
+        fixture.awaitProblem("flip2", DATUM + " is on no server: `alive` has not succeeded");
         assertAddressesAreServed();
     }
 

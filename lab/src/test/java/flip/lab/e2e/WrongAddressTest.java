@@ -34,7 +34,7 @@ class WrongAddressTest {
         owner.ip("link", "add", "$(id)", "type", "bridge");
         owner.ip("address", "add", FIRST + "/32", "dev", "$(id)");
         awaitProblem("flip1", FIRST + " is on interface $(id) of this host, too");
-        awaitProblem("flip1", "run `ip address del " + FIRST + " dev '$(id)'`");
+        awaitProblem("flip1", "Run `ip address del " + FIRST + " dev '$(id)'`");
 
         // As on the servers behind a load balancer, where nobody has set arp_ignore.
         Netns standby = fixture.host("flip2").namespace();

@@ -1,0 +1,57 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableListMultimap;
+import flip.agent.net.NetworkPaths;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.View;
+import flip.systems.NodeStatus;
+import flip.systems.catalog.ClusterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Immutable state of the node between two steps, for any thread.
+ *
+ * @param nanos when it was taken, by {@link System#nanoTime}
+ * @param time the same, as a time of day
+ * @param status builds the status, which takes milliseconds with thousands of data
+ * @param clusterSpec in force, or that of the file until it is known
+ * @param ownFile this server's file, as the node got it last
+ */
+public record NodeSnapshot(
+        long nanos,
+        Instant time,
+        Supplier<NodeStatus> status,
+        View view,
+        ClusterSpec clusterSpec,
+        ClusterConfig ownFile,
+        Probes probes) {
+    /**
+     * What this server has found by itself, without a quorum.
+     *
+     * @param failingChecks by system
+     * @param links whether each probed interface works
+     * @param silentLinks a sentence for each interface on which this server is not heard
+     * @param lostPaths addresses of other servers from which nothing arrives
+     */
+    public record Probes(
+            ImmutableListMultimap<String, HealthCondition> failingChecks,
+            Map<String, Boolean> links,
+            List<String> silentLinks,
+            List<NetworkPaths.LostPath> lostPaths) {}
+
+    public Duration age() {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    /**
+     * Age above which the node counts as stalled: ping_timeout, after which the others suspect it.
+     */
+    public Duration maxAge() {
+        return clusterSpec.configuration().timing().pingTimeout();
+    }
+}

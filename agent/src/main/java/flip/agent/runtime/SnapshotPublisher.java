@@ -1,0 +1,98 @@
+package flip.agent.runtime;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes snapshots of the node, so that no reader waits for it.
+ *
+ * <p>A snapshot is taken in a task of its own: right after a change of view or data, within {@link
+ * #MAX_DELAY} of any other step, and at least twice in ping_timeout. Only {@link #latest} may be
+ * called off the event loop.
+ */
+final class SnapshotPublisher {
+    private static final Duration MAX_DELAY = Duration.ofMillis(100);
+
+    /** While thousands of data change, a pause of so many times its cost follows each snapshot. */
+    private static final int PAUSE_FACTOR = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(SnapshotPublisher.class);
+
+    private final EventLoop loop;
+    private final Supplier<NodeSnapshot> capture;
+    private volatile NodeSnapshot latest;
+    private Future<?> timer;
+    private long dueNanos;
+    private long costNanos;
+    private boolean outdated;
+    private boolean stopped;
+
+    /** Takes the first snapshot on the calling thread, so the node must not have started. */
+    SnapshotPublisher(EventLoop loop, Supplier<NodeSnapshot> capture) {
+        this.loop = loop;
+        this.capture = capture;
+        latest = capture.get();
+        timer = loop.newSucceededFuture(null);
+    }
+
+    NodeSnapshot latest() {
+        return latest;
+    }
+
+    /**
+     * Notes a step of the node.
+     *
+     * @param urgent whether view or data may have changed
+     */
+    void stepped(boolean urgent) {
+        outdated = true;
+        long now = System.nanoTime();
+        long delay = MAX_DELAY.toNanos();
+        if (urgent) {
+            delay = Math.min(delay, Math.max(0, latest.nanos() + PAUSE_FACTOR * costNanos - now));
+        }
+        if (timer.isDone() || delay < dueNanos - now) {
+            schedule(delay);
+        }
+    }
+
+    /** Publishes now, if the node has taken a step since the latest snapshot. */
+    void flush() {
+        if (outdated) {
+            publish();
+        }
+    }
+
+    void stop() {
+        stopped = true;
+        timer.cancel(false);
+    }
+
+    private void publish() {
+        long start = System.nanoTime();
+        outdated = false;
+        try {
+            latest = capture.get();
+        } catch (RuntimeException e) {
+            // A fault in the status must not end the node. Readers see the snapshot grow old.
+            log.error("the status cannot be updated", e);
+        }
+        costNanos = System.nanoTime() - start;
+        schedule(latest.maxAge().toNanos() / 2);
+    }
+
+    private void schedule(long delayNanos) {
+        timer.cancel(false);
+        if (!stopped) {
+            dueNanos = System.nanoTime() + delayNanos;
+            // Netty spins through a fraction of a millisecond.
+            long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(delayNanos));
+            timer = loop.schedule(this::publish, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+}
