@@ -1,5 +1,6 @@
 package flip.agent.cli;
 
+import flip.agent.api.ApiJson;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
@@ -12,6 +13,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -42,6 +44,9 @@ final class DumpCommand implements Callable<Integer> {
             description = "The new file to write (flip-DATE-TIME.dump.gz).")
     private Optional<Path> output = Optional.empty();
 
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
     @Mixin private AdminClient client = new AdminClient();
 
     @Override
@@ -59,7 +64,9 @@ final class DumpCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, file + " cannot be written: " + e);
         }
-        spec.commandLine().getOut().println(file);
+        spec.commandLine()
+                .getOut()
+                .println(json ? ApiJson.write(Map.of("file", file.toString())) : file);
         return 0;
     }
 

@@ -72,6 +72,11 @@ final class RecoverCommand implements Callable<Integer> {
             description = "How long to wait for the new cluster (60).")
     private int timeoutSeconds = 60;
 
+    @Option(
+            names = "--json",
+            description = "Print the result as JSON, and all else on the standard error.")
+    private boolean json;
+
     @Mixin private AdminClient client = new AdminClient();
 
     RecoverCommand(InputStream in) {
@@ -81,9 +86,9 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CliException, IOException, InterruptedException {
         RecoveryReport before = client.get(PATH).as(RecoveryReport::fromJson);
-        words().forEach(spec.commandLine().getOut()::println);
-        epochWarning(before).forEach(spec.commandLine().getOut()::println);
-        spec.commandLine().getOut().flush();
+        words().forEach(messages()::println);
+        epochWarning(before).forEach(messages()::println);
+        messages().flush();
         if (!yes && !isAnswered()) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -96,6 +101,10 @@ final class RecoverCommand implements Callable<Integer> {
         }
         await(before);
         return 0;
+    }
+
+    private PrintWriter messages() {
+        return json ? spec.commandLine().getErr() : spec.commandLine().getOut();
     }
 
     private List<String> words() {
@@ -135,7 +144,7 @@ final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "there is no terminal to ask on: once all of this is done, add --yes");
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = messages();
         out.print("To go on, type the names of the lost voters again: ");
         out.flush();
         String line =
@@ -148,7 +157,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private void await(RecoveryReport before) throws CliException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = messages();
         long until = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         String told = "";
         while (true) {
@@ -156,6 +165,9 @@ final class RecoverCommand implements Callable<Integer> {
             boolean another = !now.clusterId().equals(before.clusterId());
             if (now.state().equals(RecoveryReport.FORMED) && another) {
                 out.println("a new cluster is formed without " + String.join(", ", lost));
+                if (json) {
+                    spec.commandLine().getOut().println(now.toJson());
+                }
                 return;
             }
             if (now.state().equals(RecoveryReport.REFUSED)) {

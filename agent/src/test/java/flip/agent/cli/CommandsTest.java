@@ -94,7 +94,9 @@ class CommandsTest {
                 "key add",
                 "key use",
                 "key remove",
-                "key list"
+                "key list",
+                "recover",
+                "debug dump"
             })
     void aCommandForTheClusterHasJsonAndTheUsualHelp(String command) {
         everyCommandIsExplainedWithAnExampleAndItsExitCodes(command);
