@@ -206,11 +206,15 @@ final class Agent {
                                 configReconciler.scheduleReconcile();
                             });
             warm.join();
+            plugins.start(new PluginContext(adminService));
             try {
                 return live(file, group, nodeServices);
             } finally {
                 http.ifPresent(HttpListener::close);
                 admin.ifPresent(AdminServer::close);
+                if (!agentShutdown.atOnce().isDone()) {
+                    plugins.stop();
+                }
             }
         } catch (IOException e) {
             Events.of(EventCode.AGENT_FAILED).publish("{}", e.getMessage());

@@ -16,6 +16,35 @@ public interface Plugin {
     /** Name in the configuration: letters, digits, underscores and hyphens. */
     String name();
 
+    /**
+     * Called once, before any check, event or work. It has 10 s, and the agent's start waits for
+     * it. A plugin that throws or is late is switched off.
+     *
+     * @param context may be kept, and used from any thread
+     */
+    default void start(Context context) throws Exception {}
+
+    /**
+     * Called after a successful start, when this server has released its data. It has 10 s. An
+     * agent that is killed, or ends at once, does not call it.
+     */
+    default void stop() throws Exception {}
+
+    /**
+     * Read access to the agent. Both answers are empty during {@link #start}, and in {@code flip
+     * release}.
+     */
+    interface Context {
+        /** The JSON of {@code flip status --json}. */
+        Optional<String> status();
+
+        /**
+         * The JSON of {@code flip config}, which has no key. Empty until this server has joined a
+         * cluster.
+         */
+        Optional<String> configuration();
+    }
+
     /** Health check, configured as {@code {"plugin": "NAME"}}. */
     interface Check extends Plugin {
         /** Returns why this server cannot serve the system, in one line; empty if it can. */

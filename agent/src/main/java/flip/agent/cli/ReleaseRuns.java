@@ -40,12 +40,13 @@ final class ReleaseRuns implements AutoCloseable {
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
     private final Map<String, ExecutorService> turns = new LinkedHashMap<>();
+    private volatile boolean usesPlugins;
 
     ReleaseRuns(ScriptRunner runner, DriverRegistry drivers, ReleaseList left) {
         this.runner = runner;
         this.drivers = drivers;
         this.left = left;
-        this.plugins = Suppliers.memoize(() -> Plugins.load(left.releaseTarget().pluginsDir()));
+        this.plugins = Suppliers.memoize(this::startPlugins);
         Path dataDir = left.releaseTarget().dataDir();
         this.workingDirectory = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
     }
@@ -74,6 +75,16 @@ final class ReleaseRuns implements AutoCloseable {
     @Override
     public void close() {
         turns.values().forEach(ExecutorService::shutdown);
+        if (usesPlugins) {
+            plugins.get().stop();
+        }
+    }
+
+    private Plugins startPlugins() {
+        Plugins loaded = Plugins.load(left.releaseTarget().pluginsDir());
+        loaded.startDrivers();
+        usesPlugins = true;
+        return loaded;
     }
 
     private static String named(ConfiguredDatum configuredDatum) {

@@ -1,6 +1,8 @@
 package flip.agent.plugins;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.EventCode;
 import flip.agent.os.FileAccess;
 import flip.agent.os.TextSanitizer;
@@ -29,12 +31,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The plugins of this host. A driver or listener that throws is switched off until the agent
@@ -42,12 +47,17 @@ import java.util.stream.Stream;
  * been the cause. Thread-safe.
  */
 public final class Plugins {
-    /** Time to load a jar, and for a call of a listener. */
+    /** Time to load a jar, for a start or stop, and for a call of a listener. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final Duration listenerTimeout;
+    private static final Logger log = LoggerFactory.getLogger("flip.health");
+
+    private final Duration callTimeout;
     private final Map<String, Plugin> byName = new TreeMap<>();
     private final Map<String, Executor> listeners = new TreeMap<>();
+
+    /** Plugins that have started, and have not been stopped. */
+    private final Map<String, Plugin> started = new ConcurrentSkipListMap<>();
 
     /** Why a plugin, or a jar, is switched off. */
     private final Map<String, String> off = new ConcurrentSkipListMap<>();
@@ -66,8 +76,20 @@ public final class Plugins {
 
     private record Call(String name, Thread thread, long dueNanos) {}
 
-    Plugins(Duration listenerTimeout) {
-        this.listenerTimeout = listenerTimeout;
+    private static final class NoAgent implements Plugin.Context {
+        @Override
+        public Optional<String> status() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> configuration() {
+            return Optional.empty();
+        }
+    }
+
+    Plugins(Duration callTimeout) {
+        this.callTimeout = callTimeout;
     }
 
     /** Loads each jar of a folder, with a class loader of its own. */
@@ -124,6 +146,64 @@ public final class Plugins {
         }
     }
 
+    /** Starts all plugins, and waits for them. */
+    public void start(Plugin.Context context) {
+        byName.forEach((name, plugin) -> start(name, plugin, context));
+    }
+
+    private void start(String name, Plugin plugin, Plugin.Context context) {
+        if (off.containsKey(name)) {
+            return;
+        }
+        call(
+                        name,
+                        callTimeout,
+                        () -> {
+                            plugin.start(context);
+                            return plugin;
+                        })
+                .ifPresent(it -> started.put(name, it));
+        if (late.remove(name) != null) {
+            switchOff(name, "it did not start within " + callTimeout.toSeconds() + " s");
+        }
+    }
+
+    /** Starts only the drivers, in a process without an agent. */
+    public void startDrivers() {
+        Maps.filterValues(byName, Plugin.Driver.class::isInstance)
+                .forEach((name, plugin) -> start(name, plugin, new NoAgent()));
+    }
+
+    /**
+     * Stops all plugins that have started, side by side. A listener first gets its pending calls.
+     */
+    public void stop() {
+        CountDownLatch done = new CountDownLatch(started.size());
+        started.forEach(
+                (name, plugin) ->
+                        listeners
+                                .getOrDefault(name, Threads.POOL)
+                                .execute(() -> stop(name, plugin, done)));
+        if (!Uninterruptibles.awaitUninterruptibly(done, callTimeout)) {
+            log.warn(
+                    "these plugins did not stop within {} s: {}",
+                    callTimeout.toSeconds(),
+                    started.keySet());
+        }
+    }
+
+    private void stop(String name, Plugin plugin, CountDownLatch done) {
+        off.putIfAbsent(name, "plugin " + name + " has stopped");
+        try {
+            plugin.stop();
+        } catch (Exception e) {
+            log.warn("plugin {} failed to stop: {}", name, TextSanitizer.printable(e.toString()));
+        } finally {
+            started.remove(name);
+            done.countDown();
+        }
+    }
+
     /** A sentence for each plugin that is switched off, or late. */
     public List<String> problems() {
         return Stream.concat(off.values().stream(), late.values().stream()).toList();
@@ -174,7 +254,7 @@ public final class Plugins {
         if (!off.containsKey(name)
                 && !isOff(part)
                 && byName.get(name) instanceof Plugin.Listener listener) {
-            call(part, listenerTimeout, Executors.callable(() -> news.accept(listener), true));
+            call(part, callTimeout, Executors.callable(() -> news.accept(listener), true));
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,52 @@ class PluginsTest {
         public void happened(String system, String datum, boolean held) {
             work.run();
         }
+    }
+
+    private record Living(String name, Runnable onStart, List<String> calls)
+            implements Plugin.Listener {
+        @Override
+        public void start(Plugin.Context context) {
+            onStart.run();
+            calls.add("start " + name + " " + context.status().orElseThrow());
+        }
+
+        @Override
+        public void stop() {
+            calls.add("stop " + name);
+        }
+
+        @Override
+        public void assigned(
+                String system, String datum, List<String> owners, List<String> previous) {}
+
+        @Override
+        public void happened(String system, String datum, boolean held) {
+            calls.add("event " + name);
+        }
+    }
+
+    private record Fixed(Optional<String> status, Optional<String> configuration)
+            implements Plugin.Context {}
+
+    @Test
+    void onlyAPluginThatHasStartedGetsItsEventsAndThenItsStop() {
+        List<String> calls = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        Plugins plugins = new Plugins(Duration.ofSeconds(2));
+        plugins.add(
+                "bad", new Living("bad", CompletableFuture.failedFuture(new Error())::join, calls));
+        plugins.add("hung", new Living("hung", end::join, calls));
+        plugins.add("sound", new Living("sound", () -> {}, calls));
+
+        plugins.start(new Fixed(Optional.of("{}"), Optional.empty()));
+        plugins.publish(it -> it.happened("web", "x", false));
+        plugins.stop();
+
+        assertThat(calls).containsExactly("start sound {}", "event sound", "stop sound");
+        assertThat(plugins.problems().toString())
+                .contains("bad is switched off", "did not start within");
+        end.complete(null);
     }
 
     @Test
