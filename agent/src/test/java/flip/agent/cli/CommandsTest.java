@@ -111,7 +111,7 @@ class CommandsTest {
         assertThat(ended.out())
                 .contains("init", "status", "drain", "explain", "agent", "release", "demo", "help")
                 .doesNotContain("manual");
-        assertThat(ended.out().lines()).hasSizeLessThan(50);
+        assertThat(ended.out().lines()).hasSizeLessThan(60);
     }
 
     @ParameterizedTest

@@ -74,6 +74,7 @@ final class CommandClient {
     /** Sends a command, and returns its final answer. Progress goes to the standard error. */
     CommandResponse send(AdminCommand command, Optional<Long> revision, boolean isPreview)
             throws CliException {
+        out().flush(); // A preview comes before the progress.
         String user =
                 Optional.ofNullable(System.getenv("SUDO_USER"))
                         .orElse(System.getProperty("user.name"));

@@ -128,11 +128,12 @@ final class DrillCommand implements Callable<Integer> {
         long worked = results.stream().filter(Result::passed).count();
         int total = groups.size() + preview.warnings().size();
         boolean passed = worked == total;
+        String verdict = passed ? "passed" : interrupted ? "been interrupted" : "not passed";
         print(
                 client.isJson()
                         ? ApiJson.write(new Report(passed, results, preview.warnings()))
                         : "the drill has %s: %d of %d went there and back"
-                                .formatted(passed ? "passed" : "not passed", worked, total));
+                                .formatted(verdict, worked, total));
         return passed ? 0 : worked == groups.size() ? ExitCode.FAILED : ExitCode.UNFINISHED;
     }
 
