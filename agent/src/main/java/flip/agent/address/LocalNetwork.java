@@ -348,7 +348,7 @@ final class LocalNetwork {
     }
 
     private static String mute(Watched each) {
-        return "%s may answer nobody, because no route leads out of interface %s: give the interface an address of its own, or set `prefix`"
+        return "%s may answer nobody, because no route leads out of interface %s"
                 .formatted(each.name(), each.place());
     }
 }

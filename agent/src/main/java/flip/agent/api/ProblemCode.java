@@ -35,7 +35,9 @@ public enum ProblemCode {
     // Servers.
     SERVER_DOWN(Severity.ERROR, "Start its agent. If that runs already, run `flip doctor` there."),
     SERVER_SUSPECTED(Severity.ERROR, "Check that server, and the network to it."),
-    SERVER_BEHIND(Severity.ERROR, "Look for a slow `down` or a full disk on that server."),
+    SERVER_BEHIND(
+            Severity.ERROR,
+            "Look for a slow `down` or a full disk on that server, or a network that drops long packets."),
     SERVER_LEAVING(Severity.ERROR, "Wait for its `down` scripts. Its log shows which still run."),
     NO_LEASE(
             Severity.ERROR,
@@ -70,10 +72,9 @@ public enum ProblemCode {
     ADDRESS_MISPLACED(
             Severity.ERROR,
             "Take the address out of this host's network configuration, and stop other programs that manage it."),
-    ADDRESS_REMOVED(
-            Severity.ERROR,
-            "Tell the network manager to leave the address alone. `flip doctor` names known causes."),
-    ADDRESS_UNROUTABLE(Severity.ERROR, "Give the interface an address of its own in that network."),
+    ADDRESS_REMOVED(Severity.ERROR, "Tell the network manager to leave the address alone."),
+    ADDRESS_UNROUTABLE(
+            Severity.ERROR, "Give the interface an address of its own, or set `prefix`."),
     ADDRESS_IN_USE(
             Severity.NOTICE,
             "Start the other agents, and stop whatever has managed the address so far."),
@@ -84,7 +85,7 @@ public enum ProblemCode {
     PATH_LOST(Severity.ERROR, "Check the cables, the switch and the firewall of that path."),
     DETOUR(
             Severity.ERROR,
-            "Run `flip doctor` on that server to find the link. Check its routes and firewalls."),
+            "Repair the link or the firewall between the servers that have this problem."),
 
     // Programs.
     DRIVER_NOT_READY(
@@ -101,7 +102,7 @@ public enum ProblemCode {
     // Configuration and keys.
     CONFIG_DRIFT(
             Severity.ERROR,
-            "On that server, run `flip config --save` to replace the file, or `flip apply FILE` to put it in force."),
+            "Raise `version` in that file, or drop its changes with `flip config --save`. Then reload that agent."),
     CONFIG_REFUSED(
             Severity.ERROR,
             "Correct the file, check it with `flip validate`, and reload the agent."),

@@ -148,10 +148,7 @@ public record StatusReport(
             boolean suspected,
             boolean arbiter,
             Map<String, CheckReport> checks,
-            List<LinkReport> links) {
-        /** The server lacks data that belong to it. */
-        public static final String DATA_MISSING = "data_missing";
-    }
+            List<LinkReport> links) {}
 
     /**
      * Result of the checks of one server for one system.

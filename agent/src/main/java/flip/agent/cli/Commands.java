@@ -118,8 +118,11 @@ public final class Commands implements Runnable {
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
                 .setExpandAtFiles(false) // A datum may begin with an @.
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler((failure, all) -> misunderstood(failure, err))
-                .setExecutionExceptionHandler((failure, command, all) -> failed(failure, err));
+                .setParameterExceptionHandler(
+                        (failure, all) ->
+                                exitCode(failure.getCommandLine(), misunderstood(failure, err)))
+                .setExecutionExceptionHandler(
+                        (failure, command, all) -> exitCode(command, failed(failure, err)));
         addHelp(line);
         int code = line.execute(arguments);
         out.flush();
@@ -162,10 +165,18 @@ public final class Commands implements Runnable {
         if (!usage.exitCodeList().isEmpty()) {
             Map<String, String> codes = new TreeMap<>(comparingInt(Integer::parseInt));
             codes.putAll(usage.exitCodeList());
-            codes.put(String.valueOf(ExitCode.USAGE), "The command line is wrong.");
+            codes.putIfAbsent(
+                    String.valueOf(exitCode(line, ExitCode.USAGE)), "The command line is wrong.");
             usage.exitCodeListHeading("%nExit codes:%n").exitCodeList(codes);
         }
         line.getSubcommands().values().forEach(Commands::addHelp);
+    }
+
+    /** Exit code of a command that has failed. */
+    private static int exitCode(CommandLine command, int usual) {
+        return command.getCommandSpec().userObject() instanceof StatusCommand
+                ? ExitCode.UNKNOWN
+                : usual;
     }
 
     private static int misunderstood(ParameterException failure, PrintWriter err) {

@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:The cluster is healthy.",
             "1:Degraded: the cluster works, but something is wrong.",
-            "2:Critical: a datum is on no server, or there is no quorum.",
-            "3:No agent answers."
+            "2:Critical: a datum is on no server, there is no quorum, or the agent has stalled.",
+            "3:Unknown: no agent answers, or the command line is wrong."
         },
         footer = {"  flip status", "  flip status --watch"})
 public final class StatusCommand implements Callable<Integer> {

@@ -2,6 +2,8 @@ package flip.agent.cli;
 
 import com.google.common.base.Ascii;
 import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.Resource;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.StatusReport.DriverReport;
@@ -16,6 +18,7 @@ import flip.agent.cli.common.TextColors;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The status of an agent as text for people. */
@@ -25,21 +28,21 @@ final class StatusTable {
     private final TextColors textColors;
     private final int columns;
 
+    /** In a pipe the verdict is one line, because Nagios shows only the first. */
+    private final int verdictColumns;
+
     StatusTable(TextColors textColors, int columns) {
         this.textColors = textColors;
-        this.columns = columns;
+        this.columns = Terminal.bounded(columns);
+        this.verdictColumns = columns;
     }
 
     /** The verdict with its reasons, the data, and the servers. */
     List<String> lines(StatusReport report) {
         List<String> lines = new ArrayList<>();
-        lines.add(Terminal.wrapped(verdict(report), columns));
-        for (Problem problem : report.problems()) {
-            lines.add(textColors.warning(Terminal.wrapped("  " + problem.message(), columns)));
-        }
-        for (Problem warning : report.warnings()) {
-            lines.add(textColors.faint(Terminal.wrapped("  " + warning.message(), columns)));
-        }
+        lines.add(Terminal.wrapped(verdict(report), verdictColumns));
+        addProblems(lines, report.problems(), textColors::warning);
+        addProblems(lines, report.warnings(), textColors::faint);
         add(lines, data(report));
         add(lines, servers(report));
         return lines;
@@ -55,6 +58,22 @@ final class StatusTable {
         return lines;
     }
 
+    /** Problems in a row that have the same remedy share it. */
+    private void addProblems(
+            List<String> lines, List<Problem> problems, UnaryOperator<String> color) {
+        for (int at = 0; at < problems.size(); at++) {
+            Problem problem = problems.get(at);
+            lines.add(color.apply(Terminal.wrapped("  " + problem.message(), columns)));
+            if (at + 1 == problems.size()
+                    || !problems.get(at + 1).remedy().equals(problem.remedy())) {
+                String code = problem.code() == null ? "" : " [" + problem.code().label() + "]";
+                lines.add(
+                        Terminal.labeled(
+                                "    -> ", problem.remedy() + textColors.faint(code), columns));
+            }
+        }
+    }
+
     private void add(List<String> lines, Table table) {
         if (!table.isEmpty()) {
             lines.add("");
@@ -63,6 +82,11 @@ final class StatusTable {
     }
 
     private String verdict(StatusReport report) {
+        if (report.problems().stream().anyMatch(it -> it.code() == ProblemCode.NODE_STALLED)) {
+            return textColors.strong(report.server())
+                    + ": "
+                    + textColors.bad("critical, the agent has stalled; all below is out of date");
+        }
         String verdict =
                 Ascii.toLowerCase(report.health().name())
                         + outages(report.outages())
@@ -142,7 +166,10 @@ final class StatusTable {
                 + " · epoch "
                 + report.epoch()
                 + " · configuration "
-                + report.configurationVersion();
+                + report.configurationVersion()
+                + " · snapshot "
+                + report.ageMs()
+                + " ms old";
     }
 
     private Table servers(StatusReport report) {
@@ -153,11 +180,13 @@ final class StatusTable {
                                 table.add(
                                         textColors.strong(id),
                                         state(server),
-                                        report.epoch() == 0
-                                                ? "-"
-                                                : DurationText.text(server.sinceMs()),
+                                        report.epoch() == 0 ? "-" : since(server),
                                         note(id, server, report)));
         return table;
+    }
+
+    private static String since(ServerReport server) {
+        return (server.sinceExact() ? "" : "at least ") + DurationText.text(server.sinceMs());
     }
 
     private Table connections(StatusReport report) {
@@ -198,7 +227,7 @@ final class StatusTable {
             notes.add("this server");
         }
         if (releasing) {
-            notes.add("may still hold data that now belong to others");
+            notes.add("may hold data of others");
         }
         if (!server.reached() && !here) {
             notes.add("not reached for " + DurationText.text(server.silentMs()));
@@ -214,12 +243,14 @@ final class StatusTable {
                 && settled < report.epoch();
     }
 
-    private static boolean isDataMissing(@Nullable ServerReport owner) {
-        return owner != null && owner.problems().contains(ServerReport.DATA_MISSING);
-    }
-
     private Table data(StatusReport report) {
-        Table table = new Table("SYSTEM", "DATUM", "BELONGS TO", "HERE", "");
+        List<Resource> kinds =
+                report.systems().values().stream()
+                        .map(StatusReport.SystemReport::resource)
+                        .distinct()
+                        .toList();
+        Resource kind = kinds.size() == 1 ? kinds.get(0) : Resource.DATUM;
+        Table table = new Table("SYSTEM", String.valueOf(kind), "BELONGS TO", "HERE", "");
         report.systems()
                 .forEach(
                         (name, system) ->
@@ -231,7 +262,7 @@ final class StatusTable {
                                                                 textColors.strong(id),
                                                                 owners(datum),
                                                                 here(datum),
-                                                                note(datum, report))));
+                                                                note(datum))));
         return table;
     }
 
@@ -287,18 +318,14 @@ final class StatusTable {
         };
     }
 
-    private String note(DatumReport datum, StatusReport report) {
-        List<String> notes = new ArrayList<>();
+    /** Only a few words, so that the row fits. The problems have the reasons. */
+    private String note(DatumReport datum) {
         if (datum.failures() > 0) {
-            notes.add("failed " + datum.failures() + "x: " + datum.lastFailure());
+            return textColors.warning("failed " + datum.failures() + "x");
         }
         if (!datum.waitsFor().isEmpty()) {
-            notes.add("waits for " + String.join(", ", datum.waitsFor()));
+            return textColors.warning("waits for " + datum.waitsFor().get(0));
         }
-        datum.intended().stream()
-                .filter(owner -> !owner.equals(report.server()))
-                .filter(owner -> isDataMissing(report.servers().get(owner)))
-                .forEach(owner -> notes.add(owner + " may not have it yet"));
-        return textColors.warning(String.join(", ", notes));
+        return datum.held().containsAll(datum.intended()) ? "" : textColors.warning("unconfirmed");
     }
 }

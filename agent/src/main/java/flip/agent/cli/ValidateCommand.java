@@ -1,6 +1,7 @@
 package flip.agent.cli;
 
 import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.Terminal;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.Guarantees;
 import flip.agent.config.HostRequirements;
@@ -70,7 +71,10 @@ final class ValidateCommand implements Callable<Integer> {
             }
 
             out.println(file + " can be used");
-            Guarantees.of(accepted.settings().clusterSpec()).sentences().forEach(out::println);
+            int columns = Terminal.bounded(Terminal.columns());
+            Guarantees.of(accepted.settings().clusterSpec())
+                    .sentences()
+                    .forEach(it -> out.println(Terminal.wrapped(it, columns)));
             out.flush();
             return 0;
         }

@@ -103,6 +103,9 @@ public record Guarantees(ImmutableList<String> sentences) {
         if (spec.supervision().run().isPresent()) {
             killed =
                     "the owner's agent is killed or hangs: never. If its whole host is paused: for a moment when it wakes, so check FLIP_EPOCH";
+        } else if (hasKernelLease(spec)) {
+            killed =
+                    "the owner's agent or driver is killed or hangs: never, the kernel lease stops the address";
         }
         String cutOff = "the owner is cut off from the others: ";
         if (spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE) {
@@ -117,24 +120,32 @@ public record Guarantees(ImmutableList<String> sentences) {
                                     ? "; if ARP still passes, until it hears the other server"
                                             + " announce"
                                     : ""),
-                    killed,
+                    killed + (hasKernelLease(spec) ? ", except in a partition" : ""),
                     "the owner's down script fails: from "
                             + Durations.spelled(spec.handoverTimeout())
                             + " after the move until the script succeeds");
         }
-        return ImmutableList.of(
-                " (stop):",
-                "the owner's host is lost: never",
-                // A lone voter has a lease only where the others have no quorum without it.
+        // A lone voter has a lease only where the others have no quorum without it.
+        String isolated =
                 "no server reaches another: never, "
                         + (configuration.roster().voters().size() == configuration.quorum()
                                 ? "each voter keeps what it has"
-                                : "everything is released"),
+                                : "everything is released");
+        if (hasKernelLease(spec)) {
+            return ImmutableList.of(
+                    " (stop):",
+                    "the owner's host is lost, or cut off from the others: never",
+                    isolated,
+                    killed,
+                    "the owner's whole host is suspended: for a moment when it wakes",
+                    "A kernel lease needs nftables: `flip doctor` checks that on each server.");
+        }
+        return ImmutableList.of(
+                " (stop):",
+                "the owner's host is lost: never",
+                isolated,
                 cutOff + (driver ? byDriver : released(spec, clusterSpec)),
-                killed
-                        + (hasKernelLease(spec)
-                                ? ". In both cases the kernel lease keeps the old copy from answering"
-                                : ""),
+                killed,
                 "the owner's down script fails: never, no other server takes the datum. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");
     }

@@ -8,6 +8,7 @@ import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.LayersReport;
 import flip.agent.control.StatusReportBuilder.AgentPart;
 import flip.agent.net.NetworkPaths;
+import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
@@ -86,9 +87,21 @@ final class ProblemFinder {
             case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
                     add(
                             Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
+                                    .withRemedy("To end that, run `" + undo(order) + "`.")
                                     .with("server", order.server()));
             case FAILBACK -> {} // It acts once, and does not last.
         }
+    }
+
+    private static String undo(Constraint order) {
+        Stream<String> words =
+                switch (order.kind()) {
+                    case DRAIN -> Stream.of("undrain", order.server());
+                    case BAN -> Stream.of("unban", order.server(), order.system(), order.group());
+                    default -> Stream.of("failback", order.system(), order.group());
+                };
+        return "flip "
+                + ShellQuoting.line(words.filter(it -> !it.isEmpty()).toArray(String[]::new));
     }
 
     private boolean hasQuorum() {

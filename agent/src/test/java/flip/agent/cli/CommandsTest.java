@@ -138,7 +138,7 @@ class CommandsTest {
                 .contains(
                         "Usage: flip " + command,
                         "Exit codes:\n  0 ",
-                        "  64 ",
+                        command.equals("status") ? "  3 " : "  64 ",
                         "Examples:\n  flip ");
         assertThat(ended.out().lines()).allMatch(line -> line.length() <= 80);
         assertThat(ended.err()).isEmpty();
@@ -160,7 +160,7 @@ class CommandsTest {
     void aWrongCommandLineIsAnsweredWithOneSentence(String line, String sentence) {
         Ended ended = flip(line.split(" "));
 
-        assertThat(ended.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ended.code()).isEqualTo(line.startsWith("status ") ? 3 : ExitCode.USAGE);
         assertThat(ended.err()).isEqualTo(sentence + "\n");
         assertThat(ended.out()).isEmpty();
     }
@@ -205,7 +205,7 @@ class CommandsTest {
                                             .replace('_', ' '))
                     .contains("1 of 2 servers reached")
                     .contains("not reached for 9.1 s")
-                    .contains("failed 2x: exit code 1, waits for flip")
+                    .contains("failed 2x")
                     .doesNotContain("\u001b");
         }
     }

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 
 /** The status of an agent as text for people. */
 class StatusTableTest {
-    private static final String RELEASING = "may still hold data that now belong to others";
+    private static final String RELEASING = "may hold data of others";
 
     private static String shown(String... replacements) {
-        return shown(Terminal.UNBOUNDED, replacements);
+        return shown(80, replacements);
     }
 
     private static String shown(int columns, String... replacements) {
@@ -36,9 +36,11 @@ class StatusTableTest {
                 .startsWith(
                         "flip1: degraded, 1 of 2 servers reached, tolerates no more failures",
                         "  flip2 is down",
+                        "    -> Start its agent. If that runs already, run `flip doctor` there.",
+                        "       [server_down]",
                         "")
-                .anyMatch(line -> line.matches("SYSTEM +DATUM +BELONGS TO +HERE"))
-                .anyMatch(line -> line.matches("ip +192.168.0.1 +flip1 +failed +failed 2x: .*"));
+                .anyMatch(line -> line.matches("SYSTEM +ADDRESS +BELONGS TO +HERE"))
+                .anyMatch(line -> line.matches("ip +192.168.0.1 +flip1 +failed +failed 2x"));
         assertThat(
                         shown(
                                         "\"reached\": false",
@@ -51,16 +53,21 @@ class StatusTableTest {
     }
 
     @Test
-    void aDatumWhoseOwnerLacksDataMayBeOnNoServer() {
-        assertThat(shown("\"server\": \"flip1\"", "\"server\": \"flip2\""))
-                .doesNotContain("may not have it yet");
-        assertThat(
-                        shown(
-                                "\"server\": \"flip1\"",
-                                "\"server\": \"flip2\"",
-                                "\"problems\": []",
-                                "\"problems\": [\"data_missing\"]"))
-                .contains("flip1 may not have it yet");
+    void aDatumThatItsOwnerIsNotKnownToHoldIsMarked() {
+        assertThat(shown("\"failures\": 2", "\"failures\": 0", "\"flip\"", ""))
+                .contains("unconfirmed");
+    }
+
+    @Test
+    void aTimeThatTheAgentDidNotSeeIsALowerBound() {
+        assertThat(shown())
+                .containsPattern("flip1 +up +1m")
+                .containsPattern("flip2 +down +at least 5");
+    }
+
+    @Test
+    void aPipeGets80Columns() {
+        assertThat(shown(Terminal.UNBOUNDED).lines()).allMatch(line -> line.length() <= 80);
     }
 
     @Test
@@ -96,7 +103,7 @@ class StatusTableTest {
 
     @Test
     void detailsSayWhatRemainsWhenTheAgentIsKilled() {
-        assertThat(shown().lines())
+        assertThat(shown(120).lines())
                 .anyMatch(
                         line ->
                                 line.matches(
@@ -104,7 +111,7 @@ class StatusTableTest {
                                                 + " +released by the driver"))
                 .anyMatch(
                         line -> line.matches("jobs +scripts +- +- +- +stays until `flip release`"));
-        String with = shown("\"has_last_will\": false", "\"has_last_will\": true");
+        String with = shown(120, "\"has_last_will\": false", "\"has_last_will\": true");
         assertThat(with.lines())
                 .anyMatch(
                         line ->

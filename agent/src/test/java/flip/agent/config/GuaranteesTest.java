@@ -112,7 +112,11 @@ class GuaranteesTest {
 
         assertThat(guarantees(partly)).noneMatch(it -> it.contains("kernel lease"));
         assertThat(guarantees(partly.replace("false}", "true}")))
-                .anyMatch(it -> it.contains("kernel lease"));
+                .containsSequence(
+                        "How long two servers may hold one datum of ip (stop):",
+                        "  the owner's host is lost, or cut off from the others: never",
+                        "  no server reaches another: never, everything is released",
+                        "  the owner's agent or driver is killed or hangs: never, the kernel lease stops the address");
     }
 
     @Test

@@ -166,11 +166,13 @@ class DoctorTest {
                 .contains("two.example.org has several addresses");
     }
 
-    /** Output of the doctor on that host, after a shell has prepared something for it alone. */
+    /**
+     * Findings on that host, each on one line, after a shell has prepared something for it alone.
+     */
     private List<String> doctor(String host, String shell, int exitCode) {
         Daemon doctor = fixture.agents().look(host, shell, "doctor");
         assertThat(doctor.awaitEnd(TIMEOUT)).as("it ends").isTrue();
         assertThat(doctor.exitCode()).as("%s", doctor.lines()).isEqualTo(exitCode);
-        return doctor.lines();
+        return String.join("\n", doctor.lines()).replaceAll("\n +", " ").lines().toList();
     }
 }

@@ -37,7 +37,7 @@ class ReadmeTest {
 
     /** A length of time with the blanks behind it, as {@code flip status} shows it. */
     private static final Pattern SINCE =
-            Pattern.compile("(\\d+d \\d+h|\\d+m \\d+s|\\d+\\.\\d s) *");
+            Pattern.compile("(at least )?(\\d+d \\d+h|\\d+m \\d+s|\\d+\\.\\d s) *");
 
     /** Gives a server a name, and a root above that of this host. The mounts end with it. */
     private static final String BOOT =

@@ -140,6 +140,6 @@ class SystemdTest {
     }
 
     private String doctor() {
-        return host.run("flip doctor || true");
+        return host.run("flip doctor || true").replaceAll("\n +", " ");
     }
 }

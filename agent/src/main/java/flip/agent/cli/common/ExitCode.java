@@ -8,7 +8,7 @@ public final class ExitCode {
     /** {@code flip status}: there is a quorum, but something is wrong. */
     public static final int DEGRADED = 1;
 
-    /** {@code flip status}: a datum is on no server, or there is no quorum. */
+    /** {@code flip status}: a datum is on no server, there is no quorum, or the node stalls. */
     public static final int CRITICAL = 2;
 
     /** {@code flip debug replay}: nothing can be compared. */
@@ -19,6 +19,9 @@ public final class ExitCode {
 
     /** No agent answers. */
     public static final int NO_AGENT = 3;
+
+    /** {@code flip status}: any failure. Nagios would take 1 or 2 for a verdict. */
+    public static final int UNKNOWN = 3;
 
     /** The command line is wrong: EX_USAGE of sysexits.h. */
     public static final int USAGE = 64;

@@ -1,6 +1,9 @@
 package flip.agent.cli.common;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.collect.Iterables;
 import flip.agent.os.ProcessLauncher;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,6 +15,9 @@ public final class Terminal {
 
     /** The width of an output that is no terminal. */
     public static final int UNBOUNDED = Integer.MAX_VALUE / 2;
+
+    /** The width of a report in a pipe, a file or a mail. */
+    private static final int STANDARD_COLUMNS = 80;
 
     /** The least width that is used. Nothing can be read on fewer columns. */
     private static final int MIN_COLUMNS = 20;
@@ -34,6 +40,11 @@ public final class Terminal {
         return columns == 0 ? UNBOUNDED : Math.max(MIN_COLUMNS, columns);
     }
 
+    /** The width for a report: these columns, or 80 if they are {@link #UNBOUNDED}. */
+    public static int bounded(int columns) {
+        return columns == UNBOUNDED ? STANDARD_COLUMNS : columns;
+    }
+
     /** The number of columns that a text takes, without its colors. */
     public static int width(String text) {
         String plain = COLOR_CODE.matcher(text).replaceAll("");
@@ -46,11 +57,20 @@ public final class Terminal {
             return text;
         }
         int start = text.length() - text.stripLeading().length();
-        String indent = " ".repeat(start + 2);
-        StringBuilder all = new StringBuilder(text.substring(0, start));
-        int used = start;
+        return wrapped(text.substring(0, start), text.substring(start), start + 2, columns);
+    }
+
+    /** Writes a text after a label. Further lines begin below the start of the text. */
+    public static String labeled(String label, String text, int columns) {
+        return wrapped(label, text, width(label), columns);
+    }
+
+    private static String wrapped(String label, String text, int margin, int columns) {
+        String indent = " ".repeat(margin);
+        StringBuilder all = new StringBuilder(label);
+        int used = width(label);
         boolean first = true;
-        for (String word : text.substring(start).split(" ", -1)) {
+        for (String word : words(text, columns - margin)) {
             int width = width(word);
             if (!first && used + 1 + width > columns) {
                 all.append('\n').append(indent);
@@ -64,5 +84,23 @@ public final class Terminal {
             first = false;
         }
         return all.toString();
+    }
+
+    /**
+     * Splits at spaces. A command in backticks stays whole if it fits, so that it can be copied.
+     */
+    private static List<String> words(String text, int room) {
+        List<String> words = new ArrayList<>();
+        boolean inCommand = false;
+        for (String word : text.split(" ", -1)) {
+            String last = Iterables.getLast(words, "");
+            if (inCommand && width(last + word) < room) {
+                words.set(words.size() - 1, last + " " + word);
+            } else {
+                words.add(word);
+            }
+            inCommand ^= CharMatcher.is('`').countIn(word) % 2 == 1;
+        }
+        return words;
     }
 }

@@ -1,6 +1,5 @@
 package flip.agent.cli.doctor;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.gson.GsonBuilder;
 import flip.agent.api.StatusReport;
@@ -8,7 +7,6 @@ import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
-import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import flip.agent.cli.doctor.Finding.Level;
@@ -39,13 +37,16 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         description = {
             "Checks whether this host is ready for its configuration.",
-            "Each check has a line, with what to do where something is wrong. Nothing is changed."
+            "Each check has a line, and below it what to do if something is wrong. Nothing is changed."
                     + " Run it as the user that the agent runs as, if possible while the agent runs:"
                     + " only the agent knows whether it reaches the other servers."
         },
         exitCodeList = {"0:No check failed. There may be warnings.", "1:A check failed."},
         footer = "  flip doctor")
 public final class DoctorCommand implements Callable<Integer> {
+    /** Width of level and check. A longer name gets a line of its own. */
+    private static final int LABEL_COLUMNS = 24;
+
     private static final Splitter COLONS = Splitter.on(':').omitEmptyStrings();
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -84,7 +85,8 @@ public final class DoctorCommand implements Callable<Integer> {
         if (json) {
             out.println(json(findings));
         } else {
-            table(findings).lines(TextColors.ofOutput(), Terminal.columns()).forEach(out::println);
+            lines(findings, TextColors.ofOutput(), Terminal.bounded(Terminal.columns()))
+                    .forEach(out::println);
         }
         out.flush();
         boolean failed = findings.stream().anyMatch(each -> each.level() == Level.FAIL);
@@ -176,21 +178,30 @@ public final class DoctorCommand implements Callable<Integer> {
                 .toJson(Map.of("findings", findings));
     }
 
-    private static Table table(List<Finding> findings) {
-        TextColors textColors = TextColors.ofOutput();
-        Table table = new Table("", "CHECK", "FOUND", "DO");
+    static List<String> lines(List<Finding> findings, TextColors colors, int columns) {
+        List<String> lines = new ArrayList<>();
+        String margin = " ".repeat(Math.min(LABEL_COLUMNS, columns / 3));
         for (Finding each : findings) {
-            String level = Ascii.toLowerCase(each.level().name());
-            table.add(
+            String level =
                     switch (each.level()) {
-                        case OK -> textColors.good(level);
-                        case WARN -> textColors.warning(level);
-                        case FAIL -> textColors.bad(level);
-                    },
-                    textColors.strong(each.check()),
-                    each.found(),
-                    each.remedy());
+                        case OK -> colors.good("ok  ");
+                        case WARN -> colors.warning("warn");
+                        case FAIL -> colors.bad("fail");
+                    };
+            String label = level + "  " + colors.strong(each.check());
+            if (Terminal.width(label) + 2 > margin.length()) {
+                lines.add(label);
+                label = "";
+            }
+            lines.add(
+                    Terminal.labeled(
+                            label + margin.substring(Terminal.width(label)),
+                            each.found(),
+                            columns));
+            if (!each.remedy().isEmpty()) {
+                lines.add(Terminal.labeled(margin + "-> ", each.remedy(), columns));
+            }
         }
-        return table;
+        return lines;
     }
 }

@@ -12,6 +12,7 @@ import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.cli.Commands;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.TextColors;
 import flip.agent.cli.doctor.Finding.Level;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -296,5 +297,27 @@ class DoctorCommandTest {
     private static void script(String name, Path file) throws IOException {
         Files.writeString(file, "#!/bin/sh\n: " + name + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    @Test
+    void theRemedyIsBelowItsFindingWithin80Columns() {
+        List<Finding> findings =
+                List.of(
+                        Finding.ok("script /usr/local/bin/up", "is there"),
+                        Finding.warn(
+                                "port",
+                                "word ".repeat(12).strip(),
+                                "find out which program has it, and then run `flip validate`"));
+
+        assertThat(String.join("\n", DoctorCommand.lines(findings, new TextColors(false), 80)))
+                .isEqualTo(
+                        """
+                        ok    script /usr/local/bin/up
+                                                is there
+                        warn  port              word word word word word word word word word word word
+                                                word
+                                                -> find out which program has it, and then run
+                                                   `flip validate`\
+                        """);
     }
 }
