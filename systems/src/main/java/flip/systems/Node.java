@@ -446,6 +446,11 @@ public final class Node {
         return reconciler.links().problems();
     }
 
+    /** Moment of the last step. */
+    public Moment lastStep() {
+        return lastStep;
+    }
+
     /** State of a datum on this server. */
     public NodeStatus.HoldingState stateOf(DatumName name) {
         return reconciler.holdings().state(name);

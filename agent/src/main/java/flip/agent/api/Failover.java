@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param endedAt when the new owner had all the data; null while they are on nobody. If the gap is
  *     not known, the time of the last known step
  * @param gapMs time between these two; null before the end, and if this server missed a part
- * @param estimated whether this server could not measure the gap exactly
+ * @param estimated whether the start or the end of the gap is known only from another server
  * @param steps oldest first
  * @param advice setting that would have made the gap shorter; empty if there is none
  */
@@ -96,9 +96,10 @@ public record Failover(
         }
         boolean isReported =
                 steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
-        boolean isUpperBound = isReported || cause == Cause.SERVER_DOWN;
+        boolean isUpperBound =
+                cause == Cause.SERVER_DOWN || (isReported && cause != Cause.SERVER_LEFT);
         return "no owner for "
-                + (isUpperBound ? "up to " : estimated ? "about " : "")
+                + (isUpperBound ? "up to " : "about ")
                 + (gapMs < 1000
                         ? gapMs + " ms"
                         : String.format(Locale.ROOT, "%.1f s", gapMs / 1000.0));

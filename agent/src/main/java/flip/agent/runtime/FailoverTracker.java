@@ -76,6 +76,8 @@ final class FailoverTracker {
     private final Map<ServerId, Moment> leftAt = new HashMap<>();
 
     private Plan plan;
+    private long acceptedEpoch;
+    private Moment acceptedAt = Moment.NEVER;
     private Moment leaseUntil = Moment.NEVER;
     private long lastId;
 
@@ -97,6 +99,9 @@ final class FailoverTracker {
             } else if (notice instanceof Notice.Voted voted
                     && voted.change() instanceof Change.Out out) {
                 leftAt.putIfAbsent(out.server(), now);
+            } else if (notice instanceof Notice.Accepted accepted) {
+                acceptedEpoch = accepted.view().epoch();
+                acceptedAt = now;
             } else if (notice instanceof Notice.Assigned assigned) {
                 assign(now, time, before, assigned);
             }
@@ -148,11 +153,23 @@ final class FailoverTracker {
                             assigned.from().get(0),
                             cause,
                             assigned.reason(),
-                            new FailoverTimeline(now, time));
+                            newTimeline(now, time));
             failover.begin(now, before.view());
             failover.retarget(now, assigned.to());
             open.put(system, failover);
         }
+    }
+
+    /**
+     * Begins when this server accepted the view: the former owner may act on it before this server
+     * does.
+     */
+    private FailoverTimeline newTimeline(Moment now, Instant time) {
+        boolean isFresh =
+                acceptedEpoch == plan.epoch()
+                        && acceptedAt.plus(plan.timing().pingTimeout()).isAfter(now);
+        Moment agreed = isFresh ? acceptedAt : now;
+        return new FailoverTimeline(agreed, time.minus(now.since(agreed)));
     }
 
     private Cause cause(Plan before, PlacedGroup placed, Notice.Assigned assigned) {
@@ -318,7 +335,7 @@ final class FailoverTracker {
             listData();
             if (paused && !plan.revision().isPaused()) {
                 if (id == 0) {
-                    timeline = new FailoverTimeline(now, time); // The gap begins only now.
+                    timeline = newTimeline(now, time); // The gap begins only now.
                 } else {
                     obstacle = "The failover waited for `flip resume`.";
                 }

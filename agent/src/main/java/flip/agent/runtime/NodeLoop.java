@@ -373,8 +373,8 @@ public final class NodeLoop implements World {
     }
 
     private void publishNotices() {
-        Moment now = clock.now();
-        Instant time = Instant.now();
+        Moment now = node.lastStep();
+        Instant time = Instant.now().minus(clock.now().since(now));
         List<Notice> due = List.copyOf(untold);
         untold.clear();
         for (Notice notice : due) {
