@@ -88,6 +88,7 @@ class PackageDependenciesTest {
             allow("flip.agent", List.of(name));
         }
         allow("flip.agent", core);
+        allow("flip.agent", List.of("flip.plugin"));
         allow("flip.agent.plugins", List.of("flip.plugin"));
         addTable("flip.lab.", LAB_TABLE).forEach(name -> allow(name, core));
     }

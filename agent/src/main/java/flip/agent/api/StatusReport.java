@@ -168,7 +168,7 @@ public record StatusReport(
     /**
      * An order of an operator. Names that do not apply are empty. Times are as in RFC 3339.
      *
-     * @param kind drain, ban, move or pause
+     * @param kind drain, ban, move, pause, drain_step or drill
      * @param until null if it lasts until it is undone
      */
     public record OrderReport(
