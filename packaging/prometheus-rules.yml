@@ -1,0 +1,86 @@
+# Alert rules for flip. Give each cluster a scrape job of its own, with a name that begins with "flip".
+groups:
+  - name: flip
+    interval: 15s
+    rules:
+      - alert: FlipDataUnowned
+        expr: max by (job, system) (flip_data_unowned) > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Addresses or jobs of {{ $labels.system }} in {{ $labels.job }} are on no server: {{ $value }}."
+          runbook_url: file:///usr/share/flip/runbook.md#flipdataunowned
+
+      - alert: FlipQuorumLost
+        expr: max by (job) (flip_quorum_reached - flip_quorum_needed) < 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "No server of {{ $labels.job }} reaches a quorum. Nothing fails over."
+          runbook_url: file:///usr/share/flip/runbook.md#flipquorumlost
+
+      - alert: FlipClusterDown
+        expr: max by (job) (up{job=~"flip.*"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No agent of {{ $labels.job }} answers Prometheus."
+          runbook_url: file:///usr/share/flip/runbook.md#flipclusterdown
+
+      - alert: FlipAgentStalled
+        expr: flip_problems{code="node_stalled"} > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The agent on {{ $labels.instance }} hangs, and its metrics are old."
+          runbook_url: file:///usr/share/flip/runbook.md#flipagentstalled
+
+      # A healthy cluster may have no standby on purpose, as during a drain.
+      - alert: FlipNoStandby
+        expr: max by (job) (flip_failures_tolerated) < 1 unless min by (job) (flip_health{state="healthy"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "One more failure in {{ $labels.job }} can cause an outage."
+          runbook_url: file:///usr/share/flip/runbook.md#flipnostandby
+
+      - alert: FlipAgentDown
+        expr: up{job=~"flip.*"} == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The agent on {{ $labels.instance }} does not answer Prometheus."
+          runbook_url: file:///usr/share/flip/runbook.md#flipagentdown
+
+      - alert: FlipProblem
+        expr: max by (job, code) (flip_problems{severity=~"critical|error"} or flip_problems{code="certificate_expiring"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has the problem {{ $labels.code }}."
+          runbook_url: file:///usr/share/flip/runbook.md#flipproblem
+
+      - alert: FlipFlapping
+        expr: max by (job, system) (sum without (cause) (increase(flip_moves_total{cause=~"server_down|unhealthy|datum_failed"}[30m]))) > 4
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.system }} in {{ $labels.job }} fails over again and again."
+          runbook_url: file:///usr/share/flip/runbook.md#flipflapping
+
+      - alert: FlipDrainForgotten
+        expr: max by (job) (flip_orders{kind="drain"}) > 0
+        for: 24h
+        labels:
+          severity: warning
+        annotations:
+          summary: "A server of {{ $labels.job }} has been drained for a day."
+          runbook_url: file:///usr/share/flip/runbook.md#flipdrainforgotten
