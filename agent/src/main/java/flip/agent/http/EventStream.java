@@ -6,7 +6,6 @@ import flip.agent.api.EventRecord;
 import flip.agent.api.Subscription;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -36,7 +35,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     static final Response EMPTY =
             Response.of(200, CONTENT_TYPE, ByteBuffer.allocate(0)).with("x-accel-buffering", "no");
 
-    /** Keeps proxies from closing the stream. A client must take each heartbeat before the next. */
+    /** Keeps proxies from closing the stream. It ends when its buffer stays full for so long. */
     static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
     /** Events come in bursts, and just when a failover needs the processor. */
@@ -48,13 +47,12 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final AtomicLong lastId;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
-    private ChannelFuture lastHeartbeat;
+    private boolean isStalled;
 
     EventStream(AdminService service, Channel channel, Optional<Long> afterId) {
         this.service = service;
         this.channel = channel;
         this.lastId = new AtomicLong(afterId.orElse(NO_EVENT_YET));
-        this.lastHeartbeat = channel.newSucceededFuture();
     }
 
     void start(HttpVersion version) {
@@ -115,15 +113,18 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     }
 
     private void heartbeat() {
-        if (lastHeartbeat.isDone()) {
-            lastHeartbeat = write(":\n\n");
-        } else {
+        if (channel.isWritable()) {
+            write(":\n\n");
+        } else if (isStalled) {
             Connections.abort(channel);
+        } else {
+            isStalled = true;
         }
     }
 
-    private ChannelFuture write(String text) {
-        return channel.writeAndFlush(
+    private void write(String text) {
+        isStalled = false;
+        channel.writeAndFlush(
                 new DefaultHttpContent(
                         Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8))));
     }

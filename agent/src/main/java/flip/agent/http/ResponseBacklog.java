@@ -9,8 +9,8 @@ import java.util.Map;
  * connection with the oldest one is closed. Only on the thread of their listener.
  */
 final class ResponseBacklog {
-    /** Some dumps. One answer is always allowed, however long it is. */
-    private static final int MAX_BYTES = 3 * 1024 * 1024;
+    /** Some statuses of thousands of data. One answer is always allowed, however long it is. */
+    private static final int MAX_BYTES = 8 * 1024 * 1024;
 
     /** Memory of an answer without its body. */
     private static final int OVERHEAD_BYTES = 1024;

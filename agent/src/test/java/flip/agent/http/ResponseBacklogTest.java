@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ResponseBacklogTest {
     private static final int DUMP_BYTES = 1024 * 1024;
-    private static final int CLIENTS = 8;
+    private static final int CLIENTS = 12;
     private static final byte[] REQUEST =
             "GET /v1/debug/dump HTTP/1.1\r\nConnection: close\r\n\r\n"
                     .getBytes(StandardCharsets.US_ASCII);
