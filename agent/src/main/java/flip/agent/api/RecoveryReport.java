@@ -1,7 +1,5 @@
 package flip.agent.api;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import flip.systems.NodeStatus;
 
@@ -22,8 +20,6 @@ public record RecoveryReport(String state, String detail, String clusterId) {
 
     private static final String REFUSAL = "refused: ";
     private static final String AGREED = "agreed: ";
-    private static final Gson GSON =
-            new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
 
     /** Reports an order that this server refused before it asked the others. */
     public static RecoveryReport refused(String reason) {
@@ -46,15 +42,15 @@ public record RecoveryReport(String state, String detail, String clusterId) {
     }
 
     public String toJson() {
-        return GSON.toJson(this);
+        return ApiJson.write(this);
     }
 
     /**
      * Reads the text of {@link #toJson}. Throws JsonParseException when the text is something else.
      */
     public static RecoveryReport fromJson(String json) {
-        RecoveryReport report = GSON.fromJson(json, RecoveryReport.class);
-        if (report == null || report.state() == null || report.detail() == null) {
+        RecoveryReport report = ApiJson.read(json, RecoveryReport.class);
+        if (report.state() == null || report.detail() == null) {
             throw new JsonParseException("the report has no state");
         }
         return report;
