@@ -61,7 +61,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         }
         if (unread >= MAX_UNREAD) {
             isLast = true;
-            context.close();
+            Connections.abort(context.channel());
             return;
         }
         if (request.decoderResult().isFailure()) {
@@ -99,7 +99,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         // Not a warning: anybody can break off a connection or a handshake.
         log.debug("an HTTP connection failed: {}", cause.toString());
-        context.close();
+        Connections.abort(context.channel());
     }
 
     private void stream(
@@ -136,9 +136,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
                 Optional.of(
                         context.executor()
                                 .schedule(
-                                        () -> {
-                                            context.close();
-                                        },
+                                        () -> Connections.abort(context.channel()),
                                         Connections.IDLE_TIMEOUT.toSeconds(),
                                         TimeUnit.SECONDS));
     }

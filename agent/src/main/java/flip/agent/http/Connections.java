@@ -17,6 +17,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.PreferHeapByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import java.net.InetSocketAddress;
@@ -55,6 +56,13 @@ final class Connections extends ChannelInitializer<Channel> {
 
     /** Most input of one connection before the others have their turn. */
     private static final int READ_BYTES = 2048;
+
+    private static final HttpDecoderConfig DECODER =
+            new HttpDecoderConfig()
+                    .setMaxInitialLineLength(MAX_LINE_BYTES)
+                    .setMaxHeaderSize(MAX_HEADER_BYTES)
+                    .setHeadersFactory(new BoundedHeaders())
+                    .setTrailersFactory(new BoundedHeaders());
 
     private static final WriteBufferWaterMark WRITE_BUFFER =
             new WriteBufferWaterMark(8 * 1024, 16 * 1024);
@@ -124,7 +132,7 @@ final class Connections extends ChannelInitializer<Channel> {
                 .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES))
                 .setWriteBufferWaterMark(WRITE_BUFFER);
         channel.pipeline()
-                .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, READ_BYTES))
+                .addLast(new HttpServerCodec(DECODER))
                 .addLast(new ChunkedWriteHandler())
                 .addLast(new BodyAggregator(maxBodyBytes, () -> reserveLarge(channel)))
                 .addLast(new AdminRequestHandler(service, router, this));

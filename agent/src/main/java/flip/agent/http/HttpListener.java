@@ -231,10 +231,7 @@ public final class HttpListener implements AutoCloseable {
     private final class Initializer extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            certificate.ifPresent(
-                    it ->
-                            channel.pipeline()
-                                    .addLast(it.context().newHandler(Connections.ALLOCATOR)));
+            certificate.ifPresent(it -> channel.pipeline().addLast(it.newHandler()));
             channel.pipeline().addLast(connections);
         }
     }

@@ -4,6 +4,7 @@ import com.google.common.primitives.Bytes;
 import flip.agent.config.HttpSettings;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -63,6 +64,13 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
                         .sessionCacheSize(MAX_SESSIONS)
                         .build(),
                 chain.get(0));
+    }
+
+    SslHandler newHandler() {
+        SslHandler handler = context.newHandler(Connections.ALLOCATOR);
+        // Netty would log each such timeout. The connection has a deadline of its own.
+        handler.setCloseNotifyFlushTimeoutMillis(0);
+        return handler;
     }
 
     /** Tells whether a cipher suite has forward secrecy and authenticated encryption. */

@@ -103,6 +103,15 @@ class ConnectionsTest {
     }
 
     @Test
+    void tooManyHeadersAreRefusedBeforeTheirEnd() {
+        String headers = "a:\r\n".repeat(2 * BoundedHeaders.MAX_HEADERS);
+        for (String start : List.of("", "Transfer-Encoding: chunked\r\n\r\n0\r\n")) {
+            assertThat(connect().send("POST / HTTP/1.1\r\n" + start + headers))
+                    .startsWith("HTTP/1.1 400");
+        }
+    }
+
+    @Test
     void headSendsNoBody() {
         Exchange answer = Exchange.parse(connect().send(PING.replace("GET", "HEAD")));
 
