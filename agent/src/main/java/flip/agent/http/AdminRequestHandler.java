@@ -29,6 +29,9 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
     /** Most answers that a client may leave unread while it sends further requests. */
     private static final int MAX_UNREAD = 2;
 
+    /** Most requests that come together and are answered. More would keep other clients waiting. */
+    static final int MAX_PIPELINED = 4;
+
     private static final Logger log = LoggerFactory.getLogger(AdminRequestHandler.class);
 
     private final AdminService service;
@@ -36,6 +39,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
     private final Connections connections;
     private Optional<Future<?>> deadline = Optional.empty();
     private int unread;
+    private int pipelined;
     private boolean isLast;
 
     AdminRequestHandler(AdminService service, Router router, Connections connections) {
@@ -74,7 +78,8 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         }
         Reply reply = router.route(context.channel(), request);
         if (reply instanceof Response response) {
-            send(context, response, HttpUtil.isKeepAlive(request));
+            pipelined++;
+            send(context, response, HttpUtil.isKeepAlive(request) && pipelined < MAX_PIPELINED);
         } else if (reply instanceof Reply.Deferred deferred) {
             hold(context);
             deferred.value()
@@ -85,6 +90,11 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         } else if (reply instanceof Reply.Events events) {
             stream(context, request, events);
         }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        pipelined = 0;
     }
 
     /** Receives the refusal of a {@link BodyAggregator}. */

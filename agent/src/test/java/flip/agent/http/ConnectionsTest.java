@@ -112,6 +112,21 @@ class ConnectionsTest {
     }
 
     @Test
+    void requestsMayFollowEachOtherWithoutEndButNotComeTogether() {
+        FakeConnection client = connect();
+        for (int i = 0; i < 10; i++) {
+            assertThat(client.send(PING)).contains("keep-alive");
+        }
+
+        String answers = client.send(PING.repeat(10));
+
+        assertThat(answers.lines())
+                .filteredOn(it -> it.startsWith("HTTP/"))
+                .hasSize(AdminRequestHandler.MAX_PIPELINED);
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
     void headSendsNoBody() {
         Exchange answer = Exchange.parse(connect().send(PING.replace("GET", "HEAD")));
 
