@@ -87,18 +87,27 @@ final class ProblemFinder {
             case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
                     add(
                             Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
-                                    .withRemedy("To end that, run `" + undo(order) + "`.")
+                                    .withRemedy(
+                                            order.kind() == Constraint.Kind.DRILL
+                                                    ? "It ends by itself."
+                                                    : "To end that, run `" + undo(order) + "`.")
                                     .with("server", order.server()));
             case FAILBACK -> {} // It acts once, and does not last.
         }
     }
 
-    private static String undo(Constraint order) {
+    private String undo(Constraint order) {
+        String datum =
+                agent.systems().stream()
+                        .filter(it -> it.name().equals(order.system()))
+                        .map(it -> it.displayName(order.group()))
+                        .findFirst()
+                        .orElse(order.group());
         Stream<String> words =
                 switch (order.kind()) {
-                    case DRAIN -> Stream.of("undrain", order.server());
-                    case BAN -> Stream.of("unban", order.server(), order.system(), order.group());
-                    default -> Stream.of("failback", order.system(), order.group());
+                    case DRAIN, DRAIN_STEP -> Stream.of("undrain", order.server());
+                    case BAN -> Stream.of("unban", order.server(), order.system(), datum);
+                    default -> Stream.of("failback", order.system(), datum);
                 };
         return "flip "
                 + ShellQuoting.line(words.filter(it -> !it.isEmpty()).toArray(String[]::new));
