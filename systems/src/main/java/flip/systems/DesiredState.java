@@ -123,8 +123,6 @@ final class DesiredState {
 
     /** Returns whether the datum was acquired with another tool or config than the one in force. */
     boolean isOutdated(ConfiguredDatum held) {
-        return plan.configured(held.name())
-                .filter(configuredDatum -> !configuredDatum.worksLike(held))
-                .isPresent();
+        return plan.isOutdated(held);
     }
 }

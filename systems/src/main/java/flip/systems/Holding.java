@@ -1,7 +1,6 @@
 package flip.systems;
 
 import flip.membership.protocol.Moment;
-import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
@@ -321,10 +320,15 @@ final class Holding {
         };
     }
 
-    DatumStatus status(DesiredState desiredState, Rollbacks rollbacks) {
+    ReconcilerSnapshot.Entry copy(Rollbacks rollbacks) {
         Optional<String> failure =
                 lastFailure.isEmpty() ? rollbacks.failure(name()) : Optional.of(lastFailure);
-        boolean outdated = isAliveOrStarting() && desiredState.isOutdated(configuredDatum());
-        return new DatumStatus(state, aliveFailures + downFailures, failure, outdated);
+        return new ReconcilerSnapshot.Entry(
+                configuredDatum(),
+                state,
+                isHeld(),
+                isAliveOrStarting(),
+                aliveFailures + downFailures,
+                failure);
     }
 }

@@ -7,17 +7,22 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
+import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,9 +35,14 @@ final class OutageDetector {
     /** Time for which an owner may lack a group, before that is an outage and not a handover. */
     static final Duration GRACE = Duration.ofSeconds(2);
 
+    private static final DatumStatus NOT_HELD =
+            new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
+
     private final ServerId self;
     private final ReconcilerSnapshot snapshot;
     private final Plan plan;
+    private final Map<DatumName, DatumStatus> here = new LinkedHashMap<>();
+    private final Map<DataGroupName, Integer> indexes = new LinkedHashMap<>();
     private final Set<DataGroupName> overdueHere;
     private final boolean hasQuorum;
     private final Map<ServerId, MemberStatus> members;
@@ -59,7 +69,9 @@ final class OutageDetector {
         this.hasQuorum = hasQuorum;
         this.members = members;
         this.servers = servers;
+        snapshot.holdings().forEach(it -> here.put(it.datum().name(), it.status(plan)));
         for (PlacedGroup placed : plan.groups().values()) {
+            indexes.put(placed.name(), indexes.size());
             placed.owners().forEach(it -> lastGiven.merge(it, ownedSince(placed), Math::max));
         }
         members.forEach(
@@ -121,7 +133,7 @@ final class OutageDetector {
         }
         releases.forEach(
                 (id, progress) -> {
-                    if (progress.pending().contains(plan.indexOf(placed))) {
+                    if (progress.pending().contains(indexOf(placed))) {
                         former.add(id);
                     }
                 });
@@ -167,7 +179,7 @@ final class OutageDetector {
 
     private boolean isOverdue(MemberStatus member, PlacedGroup placed) {
         return member.overdueGroups()
-                .contains(plan.view().configVersion().version(), plan.indexOf(placed));
+                .contains(plan.view().configVersion().version(), indexOf(placed));
     }
 
     /** Returns whether an owner acts on a view that gives it the group. */
@@ -176,11 +188,20 @@ final class OutageDetector {
     }
 
     private long ownedSince(PlacedGroup placed) {
-        return snapshot.ownedSince().get(plan.indexOf(placed));
+        return plan.view().isFormed() ? snapshot.ownedSince().get(indexOf(placed)) : 0;
     }
 
     private boolean isHere(PlacedGroup placed, HoldingState state) {
         return placed.configuredData().stream()
-                .allMatch(datum -> snapshot.statusOf(datum.name()).state() == state);
+                .allMatch(datum -> statusHere(datum.name()).state() == state);
+    }
+
+    DatumStatus statusHere(DatumName name) {
+        return here.getOrDefault(name, NOT_HELD);
+    }
+
+    /** As {@link Plan#indexOf}, without its search. */
+    private int indexOf(PlacedGroup placed) {
+        return Objects.requireNonNull(indexes.get(placed.name()));
     }
 }

@@ -9,10 +9,10 @@ import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
-import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -23,7 +23,6 @@ import java.util.Optional;
  * @param reconciliations how many there had been
  * @param ownedSince epoch in which each group got its owners, by its index in the plan
  * @param holdings data that are held here, or have failed here
- * @param removed held data that the plan does not have any more
  * @param awaited servers that must release a group before this one acquires it
  * @param awaitingFence systems whose data wait for a fence
  */
@@ -32,40 +31,35 @@ record ReconcilerSnapshot(
         Plan plan,
         boolean paused,
         ImmutableLongArray ownedSince,
-        ImmutableMap<DatumName, DatumStatus> holdings,
-        ImmutableList<ConfiguredDatum> removed,
+        ImmutableList<Entry> holdings,
         ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaited,
         ImmutableSet<String> awaitingFence) {
-    private static final DatumStatus NOT_HELD =
-            new DatumStatus(NodeStatus.HoldingState.DOWN, 0, Optional.empty(), false);
-
-    static ReconcilerSnapshot of(Reconciler reconciler) {
-        DesiredState desired = reconciler.desiredState();
-        return of(
-                reconciler,
-                ImmutableLongArray.copyOf(
-                        desired.plan().groups().values().stream()
-                                .mapToLong(desired.history()::ownedSince)));
+    /** Copy of a {@link Holding}. */
+    record Entry(
+            ConfiguredDatum datum,
+            NodeStatus.HoldingState state,
+            boolean held,
+            boolean aliveOrStarting,
+            int failures,
+            Optional<String> lastFailure) {
+        DatumStatus status(Plan plan) {
+            return new DatumStatus(
+                    state, failures, lastFailure, aliveOrStarting && plan.isOutdated(datum));
+        }
     }
 
-    private static ReconcilerSnapshot of(Reconciler reconciler, ImmutableLongArray ownedSince) {
+    /** Looks up no datum in the plan: for thousands, that would delay the node. */
+    static ReconcilerSnapshot of(Reconciler reconciler) {
         DesiredState desired = reconciler.desiredState();
         Plan plan = desired.plan();
-        ImmutableMap.Builder<DatumName, DatumStatus> holdings = ImmutableMap.builder();
-        ImmutableList.Builder<ConfiguredDatum> removed = ImmutableList.builder();
-        for (Holding holding : reconciler.holdings().all()) {
-            holdings.put(holding.name(), holding.status(desired, reconciler.rollbacks()));
-            if (holding.isHeld() && plan.find(holding.name()).isEmpty()) {
-                removed.add(holding.configuredDatum());
-            }
-        }
         return new ReconcilerSnapshot(
                 reconciler.reconciliations(),
                 plan,
                 desired.isPaused(),
-                ownedSince,
-                holdings.buildOrThrow(),
-                removed.build(),
+                desired.history().ownedSince(),
+                reconciler.holdings().all().stream()
+                        .map(it -> it.copy(reconciler.rollbacks()))
+                        .collect(ImmutableList.toImmutableList()),
                 reconciler.pendingGroups().awaitedByGroup(),
                 plan.systems().values().stream()
                         .filter(spec -> !reconciler.fences().allow(spec))
@@ -73,16 +67,21 @@ record ReconcilerSnapshot(
                         .collect(ImmutableSet.toImmutableSet()));
     }
 
-    /** Returns a copy that is up to date. Only what may have changed is copied again. */
+    /** Returns this copy if it is up to date, or else a new one. */
     ReconcilerSnapshot updated(Reconciler reconciler) {
-        if (!plan.equals(reconciler.desiredState().plan())) {
-            return of(reconciler);
-        }
-        return reconciliations == reconciler.reconciliations() ? this : of(reconciler, ownedSince);
+        boolean isCurrent =
+                reconciliations == reconciler.reconciliations()
+                        && plan.equals(reconciler.desiredState().plan());
+        return isCurrent ? this : of(reconciler);
     }
 
-    DatumStatus statusOf(DatumName name) {
-        return Objects.requireNonNullElse(holdings.get(name), NOT_HELD);
+    /** Held data that the plan does not have any more. */
+    List<ConfiguredDatum> removed() {
+        return holdings.stream()
+                .filter(Entry::held)
+                .map(Entry::datum)
+                .filter(it -> plan.find(it.name()).isEmpty())
+                .toList();
     }
 
     ImmutableSortedSet<ServerId> awaitedFor(PlacedGroup placed) {

@@ -49,7 +49,7 @@ final class SystemStatusBuilder {
                             ImmutableList.of(),
                             ImmutableList.of(),
                             ImmutableList.of(),
-                            ImmutableSortedMap.of(name.datum(), snapshot.statusOf(name)),
+                            ImmutableSortedMap.of(name.datum(), outages.statusHere(name)),
                             ImmutableSortedSet.of(),
                             Outage.NONE));
         }
@@ -71,7 +71,7 @@ final class SystemStatusBuilder {
             PlacedGroup placed, ReconcilerSnapshot snapshot, OutageDetector outages) {
         ImmutableSortedMap.Builder<String, DatumStatus> data = ImmutableSortedMap.naturalOrder();
         for (ConfiguredDatum datum : placed.configuredData()) {
-            data.put(datum.datum().id(), snapshot.statusOf(datum.name()));
+            data.put(datum.datum().id(), outages.statusHere(datum.name()));
         }
         return new GroupStatus(
                 placed.owners(),

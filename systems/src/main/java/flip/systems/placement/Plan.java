@@ -151,6 +151,11 @@ public final class Plan {
         return groups.keySet().asList().indexOf(placed.name());
     }
 
+    /** Returns whether this plan has another tool or config for a held datum. */
+    public boolean isOutdated(ConfiguredDatum held) {
+        return configured(held.name()).filter(it -> !it.worksLike(held)).isPresent();
+    }
+
     /** Finds the group of a datum. */
     public Optional<PlacedGroup> find(DatumName name) {
         return byDatum.get(name.datum()).stream()

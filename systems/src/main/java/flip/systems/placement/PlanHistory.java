@@ -1,6 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
@@ -28,6 +29,7 @@ public final class PlanHistory {
     private long first;
 
     private long latest;
+    private ImmutableLongArray ownedSince = ImmutableLongArray.of();
 
     /** Adds a plan. What was known of another cluster is dropped. */
     public void add(Plan plan) {
@@ -48,14 +50,19 @@ public final class PlanHistory {
                 first = latest;
             }
         }
+        ImmutableLongArray.Builder epochs = ImmutableLongArray.builder(plan.groups().size());
         for (PlacedGroup placed : plan.groups().values()) {
+            long since = 0;
             for (ConfiguredDatum datum : placed.configuredData()) {
-                add(datum.name(), placed.owners());
+                since = Math.max(since, add(datum.name(), placed.owners()));
             }
+            epochs.add(since);
         }
+        ownedSince = epochs.build();
     }
 
-    private void add(DatumName name, ImmutableList<ServerId> present) {
+    /** Returns the epoch since which the datum has these owners. */
+    private long add(DatumName name, ImmutableList<ServerId> present) {
         TreeMap<Long, ImmutableList<ServerId>> changes =
                 owners.computeIfAbsent(name, unknown -> new TreeMap<>());
         ImmutableList<ServerId> former =
@@ -66,6 +73,7 @@ public final class PlanHistory {
         if (changes.size() > MAX_CHANGES) {
             changes.pollFirstEntry();
         }
+        return changes.isEmpty() ? first : changes.lastKey();
     }
 
     /**
@@ -87,11 +95,12 @@ public final class PlanHistory {
                                                         .noneMatch(had -> had.contains(server)));
     }
 
-    /** Epoch in which the group got its present owners, or that of the oldest known plan. */
-    public long ownedSince(PlacedGroup group) {
-        TreeMap<Long, ImmutableList<ServerId>> changes =
-                owners.get(group.configuredData().get(0).name());
-        return changes == null || changes.isEmpty() ? first : changes.lastKey();
+    /**
+     * For each group of the latest plan, the epoch in which it got its owners, or that of the
+     * oldest known plan.
+     */
+    public ImmutableLongArray ownedSince() {
+        return ownedSince;
     }
 
     /** Owners of the datum before the present ones; empty when they are not known. */
