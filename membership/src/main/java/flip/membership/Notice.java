@@ -97,12 +97,14 @@ public sealed interface Notice {
      * A plan gives groups to other servers than the plan before.
      *
      * @param groups at least one
+     * @param labels their names for people
      * @param to empty when no server is eligible
      * @param reason words that follow "because"; empty for the first plan
      */
     record Assigned(
             String system,
             ImmutableList<String> groups,
+            ImmutableList<String> labels,
             ImmutableList<ServerId> from,
             ImmutableList<ServerId> to,
             String reason)
@@ -113,8 +115,8 @@ public sealed interface Notice {
         public String sentence() {
             String names =
                     groups.size() > MAX_NAMED
-                            ? groups.get(0) + " and " + (groups.size() - 1) + " more"
-                            : String.join(", ", groups);
+                            ? labels.get(0) + " and " + (groups.size() - 1) + " more"
+                            : String.join(", ", labels);
             return system
                     + "/"
                     + names

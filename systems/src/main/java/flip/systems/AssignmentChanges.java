@@ -35,7 +35,7 @@ final class AssignmentChanges {
             String cause) {}
 
     static List<Action> between(Plan before, Plan after) {
-        ListMultimap<Move, String> moves =
+        ListMultimap<Move, PlacedGroup> moves =
                 MultimapBuilder.linkedHashKeys().arrayListValues().build();
         for (PlacedGroup placed : after.groups().values()) {
             PlacedGroup former = before.groups().get(placed.name());
@@ -48,7 +48,7 @@ final class AssignmentChanges {
                                 previous,
                                 placed.owners(),
                                 cause(before, after, placed, previous)),
-                        placed.group().name());
+                        placed);
             }
         }
         List<Action> changes = fitnessChanges(before.view(), after);
@@ -66,7 +66,12 @@ final class AssignmentChanges {
                     new Action.Publish(
                             new Notice.Assigned(
                                     move.system,
-                                    ImmutableList.copyOf(moves.get(move)),
+                                    moves.get(move).stream()
+                                            .map(it -> it.group().name())
+                                            .collect(ImmutableList.toImmutableList()),
+                                    moves.get(move).stream()
+                                            .map(PlacedGroup::label)
+                                            .collect(ImmutableList.toImmutableList()),
                                     move.from,
                                     move.to,
                                     move.cause)));

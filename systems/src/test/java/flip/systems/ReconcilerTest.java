@@ -376,11 +376,13 @@ class ReconcilerTest {
                         new Notice.Assigned(
                                 "ip",
                                 ImmutableList.of("1"),
+                                ImmutableList.of("1"),
                                 ImmutableList.of(),
                                 ImmutableList.of(new ServerId("a")),
                                 ""),
                         new Notice.Assigned(
                                 "ip",
+                                ImmutableList.of("2"),
                                 ImmutableList.of("2"),
                                 ImmutableList.of(),
                                 ImmutableList.of(new ServerId("b")),
@@ -392,6 +394,7 @@ class ReconcilerTest {
                 .containsExactly(
                         new Notice.Assigned(
                                 "ip",
+                                ImmutableList.of("1"),
                                 ImmutableList.of("1"),
                                 ImmutableList.of(new ServerId("a")),
                                 ImmutableList.of(new ServerId("b")),

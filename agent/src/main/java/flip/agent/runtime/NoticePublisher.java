@@ -195,7 +195,10 @@ final class NoticePublisher {
     }
 
     private static String group(Exclusion exclusion) {
-        return exclusion.system() + "/" + exclusion.group();
+        // The group of a singleton has the name of its system.
+        return exclusion.group().equals(exclusion.system())
+                ? exclusion.system()
+                : exclusion.system() + "/" + exclusion.group();
     }
 
     private static List<String> unfitSystems(Change.SetConditions set) {

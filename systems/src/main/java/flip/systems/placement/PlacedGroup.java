@@ -40,8 +40,20 @@ public record PlacedGroup(
         return new ConfiguredDatum(configurationText, spec, datum);
     }
 
+    /**
+     * Name for people. The group of a singleton has the name of its system, which tells them
+     * nothing.
+     */
+    public String label() {
+        if (spec.kind() != SystemSpec.Kind.SINGLETON) {
+            return group.name();
+        }
+        int more = group.data().size() - 1;
+        return group.data().get(0).id() + (more == 0 ? "" : " with " + more + " more");
+    }
+
     @Override
     public String toString() {
-        return name().toString();
+        return spec.name() + "/" + label();
     }
 }
