@@ -1,5 +1,6 @@
 package flip.lab.bench;
 
+import com.google.gson.JsonParser;
 import flip.lab.e2e.Agents;
 import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Daemon;
@@ -32,6 +33,13 @@ final class FlipContender implements Contender {
         ClusterFile file =
                 ClusterFile.documented(lab.hosts(), timings).driver("ip_driver").policy("stop");
         file.system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
+        file.json()
+                .add(
+                        "admin",
+                        JsonParser.parseString(
+                                "{\"http\": {\"ip\": \"127.0.0.1\", \"port\": "
+                                        + MonitoringLoad.PORT
+                                        + "}}"));
         this.agents = Agents.of(lab, file);
         this.timings = timings;
     }

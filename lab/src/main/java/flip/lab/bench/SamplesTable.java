@@ -11,7 +11,7 @@ import java.util.function.ToDoubleFunction;
 final class SamplesTable {
     private static final String HEAD =
             """
-            | measure | contender | n | best | median | worst | unit | flip / keepalived | of the worst |
+            | measure | contender | n | best | median | worst | unit | RATIO | of the worst |
             | --- | --- | --: | --: | --: | --: | --- | --: | --: |
             """;
 
@@ -22,6 +22,19 @@ final class SamplesTable {
                     "flip 100/150/50", "keepalived advert_int 0.1");
 
     private final List<Samples> rows = new ArrayList<>();
+    private final String ratioHeading;
+    private final Map<String, String> pairs;
+
+    /** Compares flip with keepalived. */
+    SamplesTable() {
+        this("flip / keepalived", PAIRS);
+    }
+
+    /** Divides the figures of each key of {@code pairs} by those of its value. */
+    SamplesTable(String ratioHeading, Map<String, String> pairs) {
+        this.ratioHeading = ratioHeading;
+        this.pairs = pairs;
+    }
 
     /** Adds figures. They join those of the same measure and contender. */
     void add(Samples figures) {
@@ -43,7 +56,7 @@ final class SamplesTable {
      * measurement.
      */
     String markdown() {
-        StringBuilder text = new StringBuilder(HEAD);
+        StringBuilder text = new StringBuilder(HEAD.replace("RATIO", ratioHeading));
         rows.stream()
                 .map(Samples::measure)
                 .distinct()
@@ -68,8 +81,8 @@ final class SamplesTable {
      * Name of the contender for the comparison. Beyond program and timings, both names must be
      * equal.
      */
-    private static Optional<String> compared(String contender) {
-        return PAIRS.entrySet().stream()
+    private Optional<String> compared(String contender) {
+        return pairs.entrySet().stream()
                 .filter(pair -> contender.startsWith(pair.getKey()))
                 .map(pair -> pair.getValue() + contender.substring(pair.getKey().length()))
                 .findFirst();

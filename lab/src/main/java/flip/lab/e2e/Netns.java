@@ -70,7 +70,7 @@ public record Netns(String name) {
      * Calls an action on a thread of its own that has entered this namespace. A socket opened there
      * stays in the namespace for good, whichever thread uses it afterwards.
      */
-    <T> T call(Callable<T> action) {
+    public <T> T call(Callable<T> action) {
         FutureTask<T> task =
                 new FutureTask<>(
                         () -> {
