@@ -116,6 +116,17 @@
         <artifactId>commons-exec</artifactId>
         <version>1.6.0</version>
       </dependency>
+      <!-- The page. StaticFiles names these two versions, too. Preact 10.26.5 to 10.28.1 have CVE-2026-22028. -->
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>preact</artifactId>
+        <version>10.26.4</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>htm</artifactId>
+        <version>3.1.1</version>
+      </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>

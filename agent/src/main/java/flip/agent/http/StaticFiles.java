@@ -28,14 +28,27 @@ final class StaticFiles {
                     "svg",
                     "image/svg+xml");
 
+    /** The versions are those of pom.xml. */
+    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";
+
+    private static final String HTM = "/META-INF/resources/_static/htm/3.1.1/";
+
+    /** Libraries of the page, and their places in their WebJars. */
+    private static final Map<String, String> LIBRARIES =
+            Map.of(
+                    "ui/preact.js", PREACT + "dist/preact.umd.js",
+                    "ui/preact-hooks.js", PREACT + "hooks/dist/hooks.umd.js",
+                    "ui/htm.js", HTM + "dist/htm.umd.js");
+
     private StaticFiles() {}
 
-    /** Returns a resource below {@code flip/agent}, or 404. */
+    /** Returns a resource below {@code flip/agent}, a library of the page, or 404. */
     static Response get(String name) {
         Matcher matcher = NAME.matcher(name);
         String type = matcher.matches() ? TYPES.get(matcher.group(1)) : null;
         if (type != null) {
-            try (InputStream in = StaticFiles.class.getResourceAsStream("/flip/agent/" + name)) {
+            String path = LIBRARIES.getOrDefault(name, "/flip/agent/" + name);
+            try (InputStream in = StaticFiles.class.getResourceAsStream(path)) {
                 if (in != null) {
                     return Response.of(200, type, ByteBuffer.wrap(in.readAllBytes()));
                 }

@@ -1,0 +1,94 @@
+// The addresses and jobs: who holds each, who held it, and why.
+
+import { html, useMemo, useState } from "./lib.js";
+import { capitalize, names, plural } from "./format.js";
+import { byResource, historyOf, search } from "./model.js";
+import { OrderButton } from "./orders.js";
+import { Axis, Legend, RangeSelect, Timeline, defaultRange } from "./timeline.js";
+import { Action, Dialog, Pending, Prose, Section, State, Table, usePage, usePaging, useRequest } from "./widgets.js";
+
+const PAGE_SIZE = 12;
+
+export function Data() {
+  const { status, cluster, failovers, query, setQuery } = usePage();
+  const [chosenRange, setRange] = useState();
+  const range = chosenRange ?? defaultRange(status.agent.uptime_ms);
+  const history = useMemo(() => historyOf(failovers), [failovers]);
+  const found = search(cluster, query).sort((a, b) => !a.outage - !b.outage);
+  const [shown, pager] = usePaging(found, PAGE_SIZE, query);
+
+  const title = byResource(cluster.data)
+    .map(([resource]) => plural(resource))
+    .join(" and ");
+  const columns = ["Name", "Held by", html`<${Axis} range=${range} />`, html`<span class="unseen">Actions</span>`];
+  const tools = html`
+    <input
+      id="search"
+      type="search"
+      aria-label="Search"
+      placeholder="Search name or server"
+      value=${query}
+      onInput=${(event) => setQuery(event.target.value)}
+    />
+    <${RangeSelect} range=${range} onChange=${setRange} />
+  `;
+  const row = (datum) => html`
+    <${Row} key=${datum.key} datum=${datum} failovers=${history.get(datum.key) ?? []} range=${range} />
+  `;
+  return html`
+    <${Section} title=${capitalize(title || "addresses")} tools=${tools}>
+      <div class="panel">
+        <${Table} kind="data" columns=${columns}>${shown.map(row)}<//>
+        ${found.length === 0 && html`<p class="empty" role="status">Nothing found.</p>`}
+        <div class="panel-foot"><${Legend} />${pager}</div>
+      </div>
+    <//>
+  `;
+}
+
+function Row({ datum, failovers, range }) {
+  const move = { command: "move", system: datum.system, datum: datum.id };
+  return html`
+    <tr>
+      <th scope="row"><span class="name">${datum.id}</span> <small>${datum.system}</small></th>
+      <td><${Holder} datum=${datum} /></td>
+      <td><${Timeline} datum=${datum} failovers=${failovers} range=${range} /></td>
+      <td>
+        <div class="actions">
+          <${Action} label="Why here? ${datum.id}" dialog=${html`<${Why} datum=${datum} />`}>Why here?<//>
+          ${datum.type !== "replicate" && html`<${OrderButton} command=${move} />`}
+        </div>
+      </td>
+    </tr>
+  `;
+}
+
+function Holder({ datum: { held, intended, outage } }) {
+  if (held.length > 0) return html`<${State} tone="good">${names(held, 2)}<//>`;
+  if (outage?.certain) return html`<${State} tone="bad"><b>no server</b><//>`;
+  if (outage) return html`<${State} tone="warn">not known<//>`;
+  return html`<${State} tone="idle">${intended.length > 0 ? `waits for ${names(intended, 1)}` : "no server"}<//>`;
+}
+
+function Why({ datum: { system, id } }) {
+  const { api, status } = usePage();
+  const { answer, error } = useRequest(() => api.get("v1/explain", { system, datum: id }), [id, status.epoch]);
+  return html`
+    <${Dialog} title="Why is ${id} here?">
+      ${answer ? html`<${Explanation} ...${answer} />` : html`<${Pending} error=${error} />`}
+    <//>
+  `;
+}
+
+function Explanation({ owners, reason, servers, would_move }) {
+  const [shown, pager] = usePaging(servers, PAGE_SIZE / 2);
+  const row = ({ server, role, obstacle }) => html`
+    <tr><th scope="row">${server}</th><td>${role}</td><td>${obstacle || "none"}</td></tr>
+  `;
+  return html`
+    <p>It belongs to <b>${names(owners)}</b>: <${Prose} text=${reason} />.</p>
+    <${Table} columns=${["Server, in order", "Role", "Obstacle"]}>${shown.map(row)}<//>
+    ${pager}
+    ${would_move.map((line) => html`<p>It would move <${Prose} text=${line} />.</p>`)}
+  `;
+}

@@ -1,0 +1,88 @@
+// The list of failovers, and the story of one.
+
+import { html } from "./lib.js";
+import { clock, count, duration, names } from "./format.js";
+import { Dialog, Note, Prose, Section, State, Table, usePage, usePaging } from "./widgets.js";
+
+const PAGE_SIZE = 5;
+const MAX_NAMES = 20;
+const STEPS = {
+  last_heard: (server) => `${server} was last heard`,
+  suspected: (server) => `${server} was suspected`,
+  agreed: () => "A quorum agreed",
+  fenced: (server) => `${server} was fenced`,
+  released: (server) => `Released by ${server}`,
+  acquired: (server) => `Acquired by ${server}`,
+};
+
+export const isFailure = ({ cause }) => ["server_down", "unhealthy", "datum_failed"].includes(cause);
+
+/** The agent words a reason to follow "because". */
+const cause = ({ reason }) => reason.replace(/^of /, "");
+
+function subject(failover, status) {
+  if (failover.count === 1) return failover.data[0];
+  return count(failover.count, status.systems[failover.system]?.resource ?? "datum");
+}
+
+function gap({ ended_at, gap_ms, estimated }) {
+  if (!ended_at) return "not over yet";
+  if (gap_ms === null) return "not known";
+  return `${estimated ? "about " : ""}${duration(gap_ms)}`;
+}
+
+export function Failovers() {
+  const [shown, pager] = usePaging([...usePage().failovers].reverse(), PAGE_SIZE);
+  const table = html`
+    <${Table} kind="failovers" columns=${["When", "What moved", "Cause", "Without an owner"]}>
+      ${shown.map((failover) => html`<${Row} key=${failover.id} failover=${failover} />`)}
+    <//>
+  `;
+  return html`
+    <${Section} title="Failovers and moves" tools=${pager}>
+      <div class="panel">${shown.length > 0 ? table : html`<p class="empty">This server has seen none yet.</p>`}</div>
+    <//>
+  `;
+}
+
+function Row({ failover }) {
+  const { status, open } = usePage();
+  const tell = () => open(html`<${Story} failover=${failover} />`);
+  return html`
+    <tr>
+      <th scope="row"><button class="link" onClick=${tell}>${clock(failover.started_at)}</button></th>
+      <td><b>${subject(failover, status)}</b> from ${names(failover.from)} to ${names(failover.to)}</td>
+      <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${cause(failover)} /><//></td>
+      <td>${gap(failover)}</td>
+    </tr>
+  `;
+}
+
+export function Story({ failover: opened }) {
+  const { status, failovers } = usePage();
+  // A failover that is under way gets more steps.
+  const failover = (!opened.ended_at && failovers.find(({ id }) => id === opened.id)) || opened;
+  const { steps, advice } = failover;
+  const row = ({ step, time, server, estimated }) => html`
+    <li>
+      <span class="muted">+${duration(Date.parse(time) - Date.parse(steps[0].time))}</span>
+      <span>${STEPS[step]?.(server) ?? step} ${estimated && html`<small>estimated</small>`}</span>
+    </li>
+  `;
+  return html`
+    <${Dialog} title="${subject(failover, status)} from ${names(failover.from)} to ${names(failover.to)}">
+      <dl class="facts">
+        <dt>When</dt>
+        <dd>${clock(failover.started_at)}</dd>
+        <dt>Cause</dt>
+        <dd>${cause(failover)}</dd>
+        <dt>Without an owner</dt>
+        <dd><b>${gap(failover)}</b></dd>
+        <dt>System ${failover.system}</dt>
+        <dd>${names(failover.data, MAX_NAMES)}</dd>
+      </dl>
+      <ol class="steps">${steps.map(row)}</ol>
+      ${advice && html`<${Note} tone="info" text=${advice} />`}
+    <//>
+  `;
+}

@@ -1,0 +1,179 @@
+// The orders in force, and the dialog that gives one after a preview.
+
+import { html, useState } from "./lib.js";
+import { byName, capitalize, clock, names } from "./format.js";
+import { TokenForm } from "./session.js";
+import { Action, Dialog, Icon, Note, Pending, Section, Table, usePage, usePaging, useRequest } from "./widgets.js";
+
+const PAGE_SIZE = 6;
+const DURATIONS = { "": "Until it is undone", "15m": "15 minutes", "1h": "1 hour", "8h": "8 hours" };
+const PAUSE_WARNING = "During a pause nothing fails over, whatever breaks.";
+
+/** For each kind of order: its sentence, and the command that undoes it. */
+const KINDS = {
+  drain: ({ server }) => [`${server} is drained`, { command: "undrain", server }],
+  drain_step: ({ server }) => [`${server} is being drained`, { command: "undrain", server }],
+  failback: ({ system }) => [`${system || "Everything"} fails back`],
+  drill: ({ server, group }) => [`${group} is on ${server} for a drill`],
+  pause: () => ["flip is paused", { command: "resume" }],
+  move: ({ server, system, group }) => [
+    `${group} was moved to ${server}`,
+    { command: "failback", system, datum: group },
+  ],
+  ban: ({ server, system, group }) => [
+    `${server} is banned from ${group || system}`,
+    { command: "unban", server, system, datum: group || undefined },
+  ],
+};
+
+const verbOf = ({ command }) => (command === "failback" ? "Fail back" : capitalize(command));
+const titleOf = (command) => `${verbOf(command)} ${command.server ?? command.datum ?? "the cluster"}`;
+
+export function Orders() {
+  // A drain under way has a step for each group. One row stands for them all.
+  const rows = new Map(usePage().status.orders.map((it) => [it.kind === "drain_step" ? it.server : it, it]));
+  const [shown, pager] = usePaging([...rows.values()], PAGE_SIZE);
+  if (shown.length === 0) return null;
+  return html`
+    <${Section} title="Orders in force" tools=${pager}>
+      <ul class="panel rows">${shown.map((order) => html`<${Order} order=${order} />`)}</ul>
+    <//>
+  `;
+}
+
+function Order({ order }) {
+  const [sentence, undo] = KINDS[order.kind]?.(order) ?? [order.kind];
+  const until = order.until ? `, until ${clock(order.until)}` : "";
+  return html`
+    <li>
+      <${Icon} tone="idle" />
+      <div>
+        <p><b>${sentence}</b>${order.reason && `: ${order.reason}`}</p>
+        <p class="muted">By ${order.author}, since ${clock(order.since)}${until}</p>
+      </div>
+      ${undo && html`<${OrderButton} command=${undo} />`}
+    </li>
+  `;
+}
+
+/** Button for a body of `POST /v1/orders`. The dialog asks for the server of a move. */
+export function OrderButton({ command }) {
+  const title = titleOf(command);
+  return html`
+    <${Action} label=${title} dialog=${html`<${OrderDialog} command=${command} />`}>
+      ${command.server || command.datum ? verbOf(command) : title}
+    <//>
+  `;
+}
+
+function OrderDialog({ command }) {
+  const isAdmin = usePage().caller.role === "admin";
+  const Form = command.command === "move" ? MoveForm : OrderForm;
+  return html`
+    <${Dialog} title=${titleOf(command)}>
+      ${isAdmin ? html`<${Form} command=${command} />` : html`<${TokenForm} needsAdmin />`}
+    <//>
+  `;
+}
+
+function MoveForm({ command }) {
+  const { api } = usePage();
+  const { system, datum } = command;
+  const [chosen, choose] = useState();
+  const { answer, error } = useRequest(() => api.get("v1/explain", { system, datum }), [command]);
+  if (!answer) return html`<${Pending} error=${error} />`;
+  const targets = answer.servers.filter((it) => it.role !== "none" && !answer.owners.includes(it.server));
+  if (targets.length === 0) return html`<${Note} tone="warn" text="No other server carries system ${system}." />`;
+  const server = chosen ?? (targets.find((it) => !it.obstacle) ?? targets[0]).server;
+  const options = targets
+    .sort((a, b) => byName(a.server, b.server))
+    .map((it) => html`<option value=${it.server}>${it.server}${it.obstacle && ` (${it.obstacle})`}</option>`);
+  return html`
+    <${OrderForm} command=${{ ...command, server }}>
+      <label>To<select value=${server} onChange=${(event) => choose(event.target.value)}>${options}</select></label>
+    <//>
+  `;
+}
+
+function OrderForm({ command, children }) {
+  const { api, status, isLive } = usePage();
+  const [{ isSent, result, error }, setProgress] = useState({});
+  const preview = useRequest(
+    async () => (isSent ? null : api.preview(command)),
+    [command, status.epoch, isLive, isSent],
+  );
+
+  async function submit(event) {
+    event.preventDefault();
+    const fields = Object.fromEntries([...new FormData(event.target)].filter(([, value]) => value));
+    setProgress({ isSent: true });
+    try {
+      // With the revision, the agent refuses the order if another came after the preview.
+      for await (const result of api.order({ ...command, ...fields, revision: preview.answer.revision })) {
+        setProgress({ isSent: true, result });
+      }
+    } catch (error) {
+      setProgress({ error });
+    }
+  }
+
+  if (result) return html`<${Result} ...${result} />`;
+  const doubt = "No answer came. The order may be in force all the same.";
+  return html`
+    <form onSubmit=${submit}>
+      ${children}
+      ${command.command === "pause" && html`<${Note} tone="warn" text=${PAUSE_WARNING} />`}
+      ${preview.answer ? html`<${Preview} ...${preview.answer} />` : html`<${Pending} error=${preview.error} />`}
+      ${["drain", "move", "pause"].includes(command.command) && html`<${Terms} />`}
+      ${error && html`<${Note} tone="bad" text=${error.status ? error.message : doubt} />`}
+      <button class="primary" disabled=${!isLive || preview.answer?.outcome !== "preview"}>
+        ${verbOf(command)} now
+      </button>
+    </form>
+  `;
+}
+
+function Terms() {
+  const options = Object.entries(DURATIONS).map(([value, label]) => html`<option value=${value}>${label}</option>`);
+  return html`
+    <div class="fields">
+      <label>Reason (optional)<input name="reason" autocomplete="off" /></label>
+      <label>Duration<select name="for">${options}</select></label>
+    </div>
+  `;
+}
+
+function Preview({ outcome, message, moves, warnings }) {
+  if (outcome === "unchanged") return html`<${Note} tone="info" text=${message} />`;
+  return html`
+    ${warnings.map((text) => html`<${Note} tone="warn" text=${text} />`)}
+    <${Moves} moves=${moves} />
+  `;
+}
+
+function Result({ message, complete, operation }) {
+  return html`
+    <${Note} tone=${complete ? "good" : operation ? "info" : "warn"} text=${message} />
+    ${operation && html`<p>The servers are still at work. They go on if you close this.</p>`}
+  `;
+}
+
+/** Table of what would move. Data that would be on no server come first. */
+export function Moves({ moves }) {
+  const sorted = [...moves].sort((a, b) => a.to.length - b.to.length || byName(a.datum, b.datum));
+  const [shown, pager] = usePaging(sorted, PAGE_SIZE);
+  if (moves.length === 0) return html`<p>Nothing would move.</p>`;
+  const lost = sorted.filter(({ to }) => to.length === 0).map(({ datum }) => datum);
+  const row = ({ system, datum, from, to }) => html`
+    <tr>
+      <th scope="row"><span class="name">${datum}</span> <small>${system}</small></th>
+      <td>${names(from)}</td>
+      <td><b>${names(to)}</b></td>
+    </tr>
+  `;
+  return html`
+    ${lost.length > 0 && html`<${Note} tone="bad" text="${names(lost)} would be on no server." />`}
+    <${Table} columns=${["Would move", "From", "To"]}>${shown.map(row)}<//>
+    ${pager}
+  `;
+}

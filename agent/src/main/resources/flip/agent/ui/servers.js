@@ -1,0 +1,157 @@
+// The servers: a card for each of a few, or a tile for each of many.
+
+import { html } from "./lib.js";
+import { age, count, number } from "./format.js";
+import { byResource, conditionOf, movesOf } from "./model.js";
+import { Moves, OrderButton } from "./orders.js";
+import { Action, Dialog, Icon, Note, Pending, Section, State, usePage, useRequest } from "./widgets.js";
+
+const MAX_CARDS = 6;
+const MAX_CHIPS = 4;
+const MAX_TILE_CHARACTERS = 9;
+
+export function Servers({ tools }) {
+  const { servers } = usePage().cluster;
+  const [layout, Item] = servers.length > MAX_CARDS ? ["tiles", Tile] : ["cards", Card];
+  return html`
+    <${Section} title="Servers" tools=${tools}>
+      <ul class=${layout}>${servers.map((server) => html`<${Item} key=${server.id} server=${server} />`)}</ul>
+    <//>
+  `;
+}
+
+function Card({ server }) {
+  return html`
+    <li class="panel card ${conditionOf(server)[0]}" aria-label=${server.id}>
+      <div class="heading">
+        <h3>${server.id}</h3>
+        <${Condition} server=${server} />
+      </div>
+      <${Details} server=${server} />
+    </li>
+  `;
+}
+
+function Tile({ server }) {
+  const { open } = usePage();
+  const [tone, word] = conditionOf(server);
+  const load = server.arbiter ? "only votes" : `holds ${number(server.data.length)}`;
+  return html`
+    <li class=${server.id.length > MAX_TILE_CHARACTERS ? "wide" : ""}>
+      <button class="tile ${tone}" onClick=${() => open(html`<${ServerDialog} id=${server.id} />`)}>
+        <${Icon} tone=${tone} />
+        <b>${server.id}</b>
+        <small>${tone === "good" ? load : word}</small>
+      </button>
+    </li>
+  `;
+}
+
+function ServerDialog({ id }) {
+  const server = usePage().cluster.servers.find((it) => it.id === id);
+  return html`
+    <${Dialog} title=${id}>
+      ${server ? html`<${Condition} server=${server} /><${Details} server=${server} />` : "This server was removed."}
+    <//>
+  `;
+}
+
+function Condition({ server }) {
+  const [tone, word] = conditionOf(server);
+  const since = `for ${server.since_exact ? "" : "at least "}${age(server.since_ms)}`;
+  return html`
+    <${State} tone=${tone}><b>${word}</b> ${word === server.state && html`<span class="muted">${since}</span>`}<//>
+  `;
+}
+
+function Details({ server }) {
+  const drain = { command: server.isDrained ? "undrain" : "drain", server: server.id };
+  const whatIf = html`<${WhatIf} server=${server} />`;
+  return html`
+    <dl class="facts">
+      <dt>Holds</dt>
+      <dd><${Holdings} server=${server} /></dd>
+      <dt>Checks</dt>
+      <dd><${Checks} server=${server} /></dd>
+      <dt>Links</dt>
+      <dd><${Links} server=${server} /></dd>
+    </dl>
+    <div class="actions">
+      ${server.state === "up" && html`<${Action} dialog=${whatIf}>What if it fails?<//>`}
+      ${!server.arbiter && html`<${OrderButton} command=${drain} />`}
+    </div>
+  `;
+}
+
+const muted = (text) => html`<span class="muted">${text}</span>`;
+
+function Holdings({ server }) {
+  const { status, cluster, open, setQuery } = usePage();
+  if (server.arbiter) return muted("nothing, only votes");
+  if (server.data.length === 0) {
+    // Under freeze, a server that is cut off keeps its data.
+    const mayKeep = Object.values(status.systems).some((system) => system.no_quorum_policy === "freeze");
+    const isUnknown = server.state === "up" ? server.suspected : server.state === "down" && mayKeep;
+    return muted(isUnknown ? "not known" : "nothing");
+  }
+  if (server.data.length <= MAX_CHIPS) {
+    const tint = cluster.tints.get(server.id);
+    return server.data.map(({ key, id }) => html`<span key=${key} class="chip ${tint}">${id}</span>`);
+  }
+  function list() {
+    open(null);
+    setQuery(server.id);
+    // A dialog that closes moves the focus, so this must come later.
+    requestAnimationFrame(() => document.getElementById("search").focus());
+  }
+  const totals = byResource(server.data).map(([resource, data]) => count(data.length, resource));
+  return html`<button class="link" onClick=${list}>${totals.join(", ")}</button>`;
+}
+
+function Checks({ server }) {
+  const checks = Object.entries(server.checks);
+  if (server.state !== "up" || server.suspected) return muted("not known");
+  if (checks.length === 0) return muted("none");
+  return checks.map(([system, { fitness, reason }]) => {
+    const text = `${system}: ${fitness}${reason ? `, ${reason}` : ""}`;
+    return html`<${State} tone=${fitness === "fit" && !reason ? "good" : "warn"}>${text}<//>`;
+  });
+}
+
+function Links({ server }) {
+  const links = server.links.map(
+    ({ name, working }) => html`
+    <${State} tone=${working ? "good" : "bad"}>${name} ${working ? "works" : "is silent"}<//>
+  `,
+  );
+  if (server.isSelf) return [links, muted("serves this page")];
+
+  return [links, server.reached && server.round_trip_us > 0 && muted(`${(server.round_trip_us / 1000).toFixed(1)} ms`)];
+}
+
+function WhatIf({ server: { id } }) {
+  const { api, status, cluster } = usePage();
+  const { answer, error } = useRequest(() => api.get("v1/plan", { down: id }), [id, status.epoch]);
+  const { voter, reached } = status.servers[id] ?? {};
+  const left = status.quorum.have - (voter && reached ? 1 : 0);
+  const votes = `${count(left, "vote")} left, ${status.quorum.need} needed`;
+
+  // The plan assumes a quorum, and no pause.
+  function outcome() {
+    if (left < status.quorum.need) {
+      const effects = Object.entries(status.systems).map(([name, { no_quorum_policy }]) =>
+        no_quorum_policy === "stop" ? `System ${name} stops on all servers.` : `System ${name} stays where it is.`,
+      );
+      return html`
+        <${Note} tone="bad" text="The quorum is lost: ${votes}. Nothing fails over." />
+        <p>${effects.join(" ")}</p>
+      `;
+    }
+    if (cluster.isPaused) return html`<${Note} tone="bad" text="Nothing fails over, because flip is paused." />`;
+    return html`
+      <${Note} tone="good" text="The quorum holds: ${votes}." />
+      ${answer ? html`<${Moves} moves=${movesOf(cluster.data, answer)} />` : html`<${Pending} error=${error} />`}
+    `;
+  }
+  return html`<${Dialog} title="What if ${id} fails?">${outcome()}<//>`;
+}

@@ -1,0 +1,84 @@
+// The time line of one datum: a bar for each owner, and a mark for each gap.
+
+import { html } from "./lib.js";
+import { Story, isFailure } from "./failovers.js";
+import { clock, names } from "./format.js";
+import { blindSpansOf, overlay, spansOf } from "./model.js";
+import { usePage } from "./widgets.js";
+
+const MINUTE_MS = 60_000;
+const RANGES = [
+  { label: "minute", ms: MINUTE_MS },
+  { label: "5 minutes", ms: 5 * MINUTE_MS },
+  { label: "hour", ms: 60 * MINUTE_MS },
+  { label: "24 hours", ms: 24 * 60 * MINUTE_MS },
+  { label: "7 days", ms: 7 * 24 * 60 * MINUTE_MS },
+];
+
+/** Returns the longest range that the agent has mostly seen, up to a day. */
+export function defaultRange(uptimeMs) {
+  return RANGES.slice(0, -1).findLast(({ ms }) => ms / 2 <= uptimeMs) ?? RANGES[0];
+}
+
+export function RangeSelect({ range, onChange }) {
+  return html`
+    <select aria-label="Range of the time line" onChange=${(event) => onChange(RANGES[event.target.selectedIndex])}>
+      ${RANGES.map((it) => html`<option selected=${it === range}>Last ${it.label}</option>`)}
+    </select>
+  `;
+}
+
+export function Axis({ range }) {
+  const { cluster, isLive } = usePage();
+  return html`
+    <span class="axis">
+      <span>${clock(cluster.now - range.ms)}</span>
+      <span>${clock(cluster.now - range.ms / 2)}</span>
+      <span>${isLive ? "now" : clock(cluster.now)}</span>
+    </span>
+  `;
+}
+
+export function Legend() {
+  return html`
+    <ul class="legend">
+      <li><span class="gap failure" />Gap after a failure</li>
+      <li><span class="gap" />Planned move</li>
+      <li><span class="blind" />Not seen from here</li>
+    </ul>
+  `;
+}
+
+export function Timeline({ datum, failovers, range }) {
+  const { status, cluster, leaseEvents, open } = usePage();
+  if (datum.type === "replicate") return html`<small>Copies do not move.</small>`;
+  const begin = cluster.now - range.ms;
+  const percent = (time) => 100 * Math.max(0, Math.min(1, (time - begin) / range.ms));
+  const isVisible = ({ start, end }) => end > begin && start <= end && start < Infinity;
+
+  function draw({ start, end, owners, failover }) {
+    const style = { left: `${percent(start)}%`, width: `${percent(end) - percent(start)}%` };
+    if (failover) {
+      const label = `${clock(start)}: from ${names(failover.from)} to ${names(failover.to)}`;
+      return html`
+        <button
+          key=${failover.id}
+          class=${isFailure(failover) ? "gap failure" : "gap"}
+          style=${style}
+          title=${label}
+          aria-label=${label}
+          onClick=${() => open(html`<${Story} failover=${failover} />`)}
+        />
+      `;
+    }
+    if (!owners?.length) return html`<span class="blind" style=${style} />`;
+    return html`
+      <span class="bar ${cluster.tints.get(owners[0]) ?? ""}" style=${style} title=${names(owners)}>
+        <span>${names(owners)}</span>
+      </span>
+    `;
+  }
+
+  const spans = blindSpansOf(status, leaseEvents).reduce(overlay, spansOf(datum, failovers));
+  return html`<div class="timeline">${spans.filter(isVisible).map(draw)}</div>`;
+}

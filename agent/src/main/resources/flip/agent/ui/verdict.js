@@ -1,0 +1,97 @@
+// The verdict and the problems.
+
+import { html } from "./lib.js";
+import { capitalize, clock, count, number, plural } from "./format.js";
+import { byResource } from "./model.js";
+import { Icon, Prose, Section, usePage, usePaging } from "./widgets.js";
+
+const PAGE_SIZE = 5;
+const TONES = { healthy: "good", degraded: "warn", critical: "bad" };
+const SEVERE = ["emergency", "alert", "critical"];
+
+export function Verdict() {
+  const { status, cluster, isLive, error, overdue } = usePage();
+  const tone = isLive ? TONES[status.health] : "idle";
+  const loss = error || overdue ? `Lost the agent on ${status.server}` : `The agent on ${status.server} hangs`;
+  return html`
+    <div class="verdict ${tone}">
+      <${Icon} tone=${tone} />
+      <div role="status">
+        <h1>${isLive ? capitalize(status.health) : "Not live"}</h1>
+        <p>${isLive ? summary(status, cluster) : loss}</p>
+      </div>
+      ${isLive ? html`<${Totals} />` : html`<${LastKnown} />`}
+    </div>
+  `;
+}
+
+function summary({ epoch, quorum, failures_tolerated }, { data, isPaused }) {
+  if (epoch === 0) return "No cluster yet";
+  if (quorum.have < quorum.need) return "No quorum";
+  const lost = byResource(data.filter((datum) => datum.outage?.certain));
+  if (lost.length > 0) {
+    return `${lost.map(([resource, some]) => count(some.length, resource)).join(" and ")} on no server`;
+  }
+  if (isPaused) return "Paused: nothing fails over";
+  return `Tolerates ${failures_tolerated > 0 ? count(failures_tolerated, "more failure") : "no more failures"}`;
+}
+
+function Totals() {
+  const { status, cluster } = usePage();
+  const { have, need, voters } = status.quorum;
+  const up = cluster.servers.filter((it) => it.state === "up" && !it.suspected);
+  const total = (label, part, all) => html`
+    <div>
+      <dt>${label}</dt>
+      <dd><b>${number(part)}</b> of ${number(all)}</dd>
+    </div>
+  `;
+  return html`
+    <dl class="totals">
+      ${byResource(cluster.data).map(([resource, data]) =>
+        total(`${capitalize(plural(resource))} held`, data.filter((it) => it.held.length > 0).length, data.length),
+      )}
+      ${total("Servers up", up.length, cluster.servers.length)}
+      ${total(`Votes, ${need} needed`, have, voters)}
+    </dl>
+  `;
+}
+
+function LastKnown() {
+  const { status } = usePage();
+  return html`
+    <p class="last-known">
+      Below is the old state of <b>${clock(status.time)}</b>. The page keeps trying.
+      The cluster may still work: ask another server.
+    </p>
+  `;
+}
+
+export function Problems() {
+  const { problems, warnings } = usePage().status;
+  const all = [
+    ...problems.map((it) => ({ ...it, tone: SEVERE.includes(it.severity) ? "bad" : "warn" })),
+    // Orders have their own section.
+    ...warnings.filter((it) => it.code !== "order_in_force").map((it) => ({ ...it, tone: "info" })),
+  ];
+  const [shown, pager] = usePaging(all, PAGE_SIZE);
+  if (all.length === 0) return null;
+  return html`
+    <${Section} title=${problems.length > 0 ? "Problems" : "Warnings"} tools=${pager}>
+      <ul class="panel rows">${shown.map((problem) => html`<${Problem} ...${problem} />`)}</ul>
+    <//>
+  `;
+}
+
+function Problem({ tone, severity, code, message, remedy }) {
+  return html`
+    <li>
+      <${Icon} tone=${tone} />
+      <div>
+        <p><span class="unseen">${severity}: </span><b><${Prose} text=${message} /></b></p>
+        <p class="muted"><${Prose} text=${remedy} /></p>
+      </div>
+      <span class="problem-code">${code}</span>
+    </li>
+  `;
+}
