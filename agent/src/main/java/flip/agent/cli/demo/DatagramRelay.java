@@ -6,11 +6,13 @@ import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.demo.DemoNetwork.Connection;
 import flip.agent.net.FreePort;
 import flip.agent.os.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
@@ -136,6 +138,11 @@ final class DatagramRelay implements DemoNetwork {
         } else {
             unplugged.add(port(server));
         }
+    }
+
+    @Override
+    public Connection dial(Process host, int port) throws IOException {
+        return Connection.of(new Socket(InetAddresses.forString(AGENTS), port));
     }
 
     @Override

@@ -5,6 +5,7 @@ import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
+import flip.agent.config.SharedSecrets;
 import flip.agent.dump.PrivateFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,6 +43,11 @@ final class DemoCluster implements AutoCloseable {
     private final Path launcher;
     private final Path folder;
     private final DemoNetwork network;
+    private final DemoConfig config;
+    private final PageRelay page;
+
+    /** Admin token of all servers. */
+    private final String token = SharedSecrets.random();
 
     /** Shells with the agents of the servers that have power. */
     private final Map<Integer, Process> hosts = new ConcurrentHashMap<>();
@@ -58,17 +64,22 @@ final class DemoCluster implements AutoCloseable {
         this.launcher = launcher;
         this.folder = folder;
         this.network = network;
-        DemoConfig config = new DemoConfig(network);
+        config = new DemoConfig(network);
         try {
             for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
                 Files.createDirectories(file(server, ""));
-                try (OutputStream out = PrivateFile.create(file(server, "flip.json"))) {
-                    out.write(config.of(server, file(server, "")).getBytes(StandardCharsets.UTF_8));
-                }
+                write(file(server, "flip.json"), config.of(server, file(server, "")));
+                write(file(server, DemoConfig.TOKEN_FILE), token);
             }
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED, "cannot write in " + folder + ": " + e.getMessage());
+        }
+        try {
+            page = new PageRelay(this::dial);
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.FAILED, "cannot listen on the loopback: " + e.getMessage());
         }
     }
 
@@ -76,6 +87,14 @@ final class DemoCluster implements AutoCloseable {
         return textColors.strong("flip demo")
                 + ": three servers on this machine, with "
                 + network.description();
+    }
+
+    /** Two lines: the address of the page, and its token. */
+    String invitation(TextColors textColors) {
+        return "Watch it in your browser: "
+                + textColors.strong(page.url())
+                + "\nToken, to sign in there:  "
+                + token;
     }
 
     boolean isOn(int server) {
@@ -127,9 +146,15 @@ final class DemoCluster implements AutoCloseable {
         }
     }
 
+    /** Asks all servers, and keeps the page on one that works. */
     DemoSnapshot snapshot() {
-        return new DemoSnapshot(
-                IntStream.range(0, DemoConfig.SERVERS.size()).mapToObj(this::snapshotOf).toList());
+        DemoSnapshot snapshot =
+                new DemoSnapshot(
+                        IntStream.range(0, DemoConfig.SERVERS.size())
+                                .mapToObj(this::snapshotOf)
+                                .toList());
+        page.update(snapshot);
+        return snapshot;
     }
 
     private DemoSnapshot.Server snapshotOf(int server) {
@@ -145,6 +170,7 @@ final class DemoCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        page.close();
         hosts.keySet().forEach(this::powerOff);
         network.close();
     }
@@ -154,6 +180,20 @@ final class DemoCluster implements AutoCloseable {
             return Optional.of(new AdminClient(file(server, "flip.sock")).status());
         } catch (CliException e) {
             return Optional.empty(); // The agent is starting, or on its way out.
+        }
+    }
+
+    private DemoNetwork.Connection dial(int server) throws IOException {
+        Process host = hosts.get(server);
+        if (host == null) {
+            throw new IOException(DemoConfig.SERVERS.get(server) + " has no power");
+        }
+        return network.dial(host, config.httpPort(server));
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        try (OutputStream out = PrivateFile.create(file)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
         }
     }
 }

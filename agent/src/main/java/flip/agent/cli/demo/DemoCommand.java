@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
         name = "demo",
         description = {
             "Runs three servers on this machine, so that you can break them and watch their addresses.",
+            "Prints the address of a page that shows them in your browser.",
             "As root, you see real addresses and cables, in network namespaces. Otherwise both are"
                     + " simulated. Leaves nothing behind."
         },
@@ -73,6 +74,7 @@ public final class DemoCommand implements Callable<Integer> {
         TextColors textColors = TextColors.ofOutput();
         if (tour) {
             out.println(cluster.title(textColors));
+            out.println(cluster.invitation(textColors));
             new DemoScenario(cluster, out, textColors).run();
         } else {
             if (TextColors.isTerminal(0)) {

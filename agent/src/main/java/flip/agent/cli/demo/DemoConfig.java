@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import flip.agent.cli.init.NewCluster;
 import flip.agent.config.SharedSecrets;
+import flip.agent.net.FreePort;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -24,10 +25,13 @@ final class DemoConfig {
     static final String FIRST_ADDRESS = "10.0.0.50";
     static final String SECOND_ADDRESS = "10.0.0.51";
     static final String INTERFACE = "eth0";
+    static final String TOKEN_FILE = "token";
 
     private static final int PORT = 2200;
 
     private final JsonObject root;
+    private final List<Integer> httpPorts =
+            SERVERS.stream().map(server -> FreePort.onLoopback()).toList();
 
     /** Makes the part that all servers share. */
     DemoConfig(DemoNetwork network) {
@@ -50,10 +54,18 @@ final class DemoConfig {
         return "10.0.0." + (server + 1);
     }
 
+    int httpPort(int server) {
+        return httpPorts.get(server);
+    }
+
     /** The file of one server, which keeps everything in its folder. */
     String of(int server, Path folder) {
         JsonObject own = root.deepCopy();
+        JsonObject http = new JsonObject();
+        http.addProperty("port", httpPort(server));
+        http.addProperty("token_file", folder.resolve(TOKEN_FILE).toString());
         JsonObject admin = new JsonObject();
+        admin.add("http", http);
         admin.addProperty("socket", folder.resolve("flip.sock").toString());
         own.addProperty("id", SERVERS.get(server));
         own.addProperty("data_dir", folder.resolve("data").toString());

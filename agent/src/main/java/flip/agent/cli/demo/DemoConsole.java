@@ -17,7 +17,7 @@ final class DemoConsole {
     private static final long POLL_PERIOD_MS = 100;
 
     /** So many fit on a terminal of 24 lines, beside the rest. */
-    private static final int MAX_EVENT_LINES = 6;
+    private static final int MAX_EVENT_LINES = 5;
 
     private static final List<String> KEYS =
             List.of(
@@ -57,6 +57,9 @@ final class DemoConsole {
     void run(InputStream keys) throws CliException, IOException, InterruptedException {
         for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
             cluster.powerOn(server);
+        }
+        if (!isTerminal) {
+            out.println(cluster.invitation(textColors));
         }
         begin("The servers start. They hold addresses after about 10 seconds.");
         while (!out.checkError()) {
@@ -137,13 +140,14 @@ final class DemoConsole {
         shown = lines;
         StringBuilder text = new StringBuilder(isTerminal ? Terminal.CLEAR : "\n");
         if (isTerminal) {
-            text.append(Terminal.wrapped(cluster.title(textColors), columns)).append("\n\n");
+            text.append(Terminal.wrapped(cluster.title(textColors), columns)).append('\n');
+            text.append(cluster.invitation(textColors)).append("\n\n");
         }
         lines.forEach(line -> text.append(line).append('\n'));
         if (isTerminal) {
             text.append('\n');
             KEYS.forEach(line -> text.append(Terminal.wrapped(line, columns)).append('\n'));
-            text.append("\nIn another terminal:\n");
+            text.append("In another terminal:\n");
             // Not wrapped here: a command can only be copied in one piece.
             text.append(launcher + " status -s " + cluster.file(0, "flip.sock") + "\n");
             text.append("tail -f " + cluster.file(0, "agent.log") + "\n");

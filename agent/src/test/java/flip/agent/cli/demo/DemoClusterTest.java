@@ -11,6 +11,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.net.DatagramPacket;
@@ -18,9 +19,11 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
@@ -31,6 +34,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The demo's servers and their network, without the agents. */
 class DemoClusterTest {
+    /** Answers each request with a status that has its name, on its socket and its HTTP port. */
+    private static final String FAKE_AGENT =
+            """
+            exec perl -MIO::Socket -MIO::Select -0777 -e '
+            my ($name, $file) = (shift, <>);
+            my $listeners = IO::Select->new(
+                IO::Socket::INET->new(Listen => 5, LocalAddr => "127.0.0.1", LocalPort => $file =~ /"http":."port":([0-9]+)/),
+                IO::Socket::UNIX->new(Listen => 5, Local => $file =~ /"socket":"(.*?)"/));
+            my $status = qq({"server": "$name", "quorum": {}, "servers": {}, "systems": {}, "layers": {}});
+            while (my ($listener) = $listeners->can_read) {
+                my $client = $listener->accept;
+                local $/ = "\\r\\n\\r\\n";
+                <$client>;
+                print $client "HTTP/1.1 200 OK\\r\\nContent-Length: ", length $status, $/, $status;
+            }' "$3" "$5"
+            """;
+
     @TempDir private Path folder;
 
     @ParameterizedTest
@@ -97,6 +117,24 @@ class DemoClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePageStaysAtItsAddressWhileServersBreak(boolean isReal) throws Exception {
+        try (DemoCluster cluster = cluster(launcher(FAKE_AGENT), isReal)) {
+            for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
+                cluster.powerOn(server);
+            }
+            awaitPageOf("arbiter", cluster);
+
+            cluster.powerOff(2);
+            cluster.plug(0, false);
+            awaitPageOf("web2", cluster);
+
+            cluster.powerOff(1);
+            awaitPageOf("web1", cluster);
+        }
+    }
+
     @Test
     void aServerHoldsWhatItsKernelSays() throws Exception {
         Path launcher = launcher("ip address add 10.0.0.50/32 dev eth0", "exec sleep 1000");
@@ -123,6 +161,20 @@ class DemoClusterTest {
                     .isInstanceOf(CliException.class)
                     .hasMessageContaining("nobody reads");
             assertThat(cluster.isOn(0)).isFalse();
+        }
+    }
+
+    private static void awaitPageOf(String server, DemoCluster cluster) throws IOException {
+        await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () ->
+                                cluster.snapshot().servers().stream()
+                                        .allMatch(it -> it.isOn() == it.report().isPresent()));
+        String url =
+                cluster.invitation(new TextColors(false))
+                        .replaceFirst("(?s).*(http://\\S+).*", "$1");
+        try (InputStream page = URI.create(url).toURL().openStream()) {
+            assertThat(page).asString(StandardCharsets.UTF_8).contains(server);
         }
     }
 
