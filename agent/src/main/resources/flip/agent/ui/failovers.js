@@ -28,7 +28,7 @@ function subject(failover, status) {
 function gap({ ended_at, gap_ms, estimated }) {
   if (!ended_at) return "not over yet";
   if (gap_ms === null) return "not known";
-  return `${estimated ? "about " : ""}${duration(gap_ms)}`;
+  return `${estimated ? "up to " : ""}${duration(gap_ms)}`;
 }
 
 export function Failovers() {

@@ -1,7 +1,7 @@
 // The servers: a card for each of a few, or a tile for each of many.
 
 import { html } from "./lib.js";
-import { age, count, number } from "./format.js";
+import { age, count, names, number } from "./format.js";
 import { byResource, conditionOf, movesOf } from "./model.js";
 import { Moves, OrderButton } from "./orders.js";
 import { Action, Dialog, Icon, Note, Pending, Section, State, usePage, useRequest } from "./widgets.js";
@@ -70,7 +70,7 @@ function Details({ server }) {
   return html`
     <dl class="facts">
       <dt>Holds</dt>
-      <dd><${Holdings} server=${server} /></dd>
+      <dd><${Holdings} server=${server} /><${Awaited} server=${server} /></dd>
       <dt>Checks</dt>
       <dd><${Checks} server=${server} /></dd>
       <dt>Links</dt>
@@ -106,6 +106,15 @@ function Holdings({ server }) {
   }
   const totals = byResource(server.data).map(([resource, data]) => count(data.length, resource));
   return html`<button class="link" onClick=${list}>${totals.join(", ")}</button>`;
+}
+
+/** Shows a move as soon as it is agreed. The new owner confirms it only with its next ping. */
+function Awaited({ server: { awaited, suspected } }) {
+  if (awaited.length === 0 || suspected) return null;
+  return html`<span class="awaited">awaits ${names(
+    awaited.map(({ id }) => id),
+    1,
+  )}</span>`;
 }
 
 function Checks({ server }) {

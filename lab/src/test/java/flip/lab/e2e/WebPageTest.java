@@ -80,7 +80,7 @@ class WebPageTest {
         browser.click("//button[contains(., 'Undrain now')]");
         fixture.awaitTable(ClusterExtension.ALL_UP);
         browser.click(CLOSE);
-        browser.awaitText(card("flip1"), FIRST);
+        browser.awaitText(card("flip1") + "//*[contains(@class, 'chip')]", FIRST);
     }
 
     private void showsAFailover(Browser browser) {

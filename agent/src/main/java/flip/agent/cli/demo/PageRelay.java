@@ -33,8 +33,8 @@ final class PageRelay implements AutoCloseable {
     private final ServerSocket listener;
     private final Set<Socket> browsers = ConcurrentHashMap.newKeySet();
 
-    /** At first the arbiter, which people break least. */
-    private volatile int target = DemoConfig.SERVERS.indexOf(DemoConfig.ARBITER);
+    /** People mostly break the first server. Then the second sees the exact end of the gap. */
+    private volatile int target = DemoConfig.SERVERS.indexOf(DemoConfig.SECOND);
 
     private boolean isAccepting;
 

@@ -124,13 +124,13 @@ class DemoClusterTest {
             for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
                 cluster.powerOn(server);
             }
-            awaitPageOf("arbiter", cluster);
-
-            cluster.powerOff(2);
-            cluster.plug(0, false);
             awaitPageOf("web2", cluster);
 
             cluster.powerOff(1);
+            cluster.plug(0, false);
+            awaitPageOf("arbiter", cluster);
+
+            cluster.powerOff(2);
             awaitPageOf("web1", cluster);
         }
     }
