@@ -18,17 +18,21 @@ const STEPS = {
 export const isFailure = ({ cause }) => ["server_down", "unhealthy", "datum_failed"].includes(cause);
 
 /** The agent words a reason to follow "because". */
-const cause = ({ reason }) => reason.replace(/^of /, "");
+const reasonOf = ({ reason }) => reason.replace(/^of /, "");
 
 function subject(failover, status) {
   if (failover.count === 1) return failover.data[0];
   return count(failover.count, status.systems[failover.system]?.resource ?? "datum");
 }
 
-function gap({ ended_at, gap_ms, estimated }) {
+function gap({ ended_at, gap_ms, estimated, cause, steps }) {
   if (!ended_at) return "not over yet";
   if (gap_ms === null) return "not known";
-  return `${estimated ? "up to " : ""}${duration(gap_ms)}`;
+  if (!estimated) return duration(gap_ms);
+  // The same rule as in `flip events`.
+  const isReported = steps.some((it) => it.step === "acquired" && it.estimated);
+  const isUpperBound = cause === "server_down" || (isReported && cause !== "server_left");
+  return `${isUpperBound ? "up to" : "about"} ${duration(gap_ms)}`;
 }
 
 export function Failovers() {
@@ -52,7 +56,7 @@ function Row({ failover }) {
     <tr>
       <th scope="row"><button class="link" onClick=${tell}>${clock(failover.started_at)}</button></th>
       <td><b>${subject(failover, status)}</b> from ${names(failover.from)} to ${names(failover.to)}</td>
-      <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${cause(failover)} /><//></td>
+      <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${reasonOf(failover)} /><//></td>
       <td>${gap(failover)}</td>
     </tr>
   `;
@@ -75,7 +79,7 @@ export function Story({ failover: opened }) {
         <dt>When</dt>
         <dd>${clock(failover.started_at)}</dd>
         <dt>Cause</dt>
-        <dd>${cause(failover)}</dd>
+        <dd>${reasonOf(failover)}</dd>
         <dt>Without an owner</dt>
         <dd><b>${gap(failover)}</b></dd>
         <dt>System ${failover.system}</dt>
