@@ -1,7 +1,6 @@
 package flip.agent.api;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -155,7 +154,11 @@ public record CommandRequest(
 
     /** Name of the command, such as "server add". */
     public String name() {
-        return Iterables.find(COMMANDS, it -> it.type().isInstance(command)).name();
+        return COMMANDS.stream()
+                .filter(it -> it.type().isInstance(command))
+                .findFirst()
+                .orElseThrow()
+                .name();
     }
 
     /** Whether only the management socket takes this command. */

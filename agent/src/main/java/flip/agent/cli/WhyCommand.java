@@ -1,6 +1,5 @@
 package flip.agent.cli;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import flip.agent.api.ApiJson;
 import flip.agent.api.Failover;
@@ -72,9 +71,9 @@ final class WhyCommand implements Callable<Integer> {
                     all.isEmpty()
                             ? "this agent has seen no failover yet"
                             : "no failover matches; this agent remembers the numbers %d to %d"
-                                    .formatted(all.get(0).id(), Iterables.getLast(all).id()));
+                                    .formatted(all.get(0).id(), all.get(all.size() - 1).id()));
         }
-        Failover last = Iterables.getLast(matching);
+        Failover last = matching.get(matching.size() - 1);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             out.println(ApiJson.write(last));

@@ -139,7 +139,7 @@ public final class EventJournal implements AutoCloseable {
                         printable(message),
                         Maps.transformValues(fields, EventJournal::printable));
         events.put(event.id(), event);
-        for (Consumer<EventRecord> listener : listeners) {
+        for (Consumer<EventRecord> listener : List.copyOf(listeners)) {
             try {
                 listener.accept(event);
             } catch (RuntimeException e) { // A reader's fault must not stop the node.

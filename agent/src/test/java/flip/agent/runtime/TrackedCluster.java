@@ -152,7 +152,7 @@ final class TrackedCluster {
         }
 
         Failover only() {
-            return Iterables.getOnlyElement(failovers.values());
+            return Objects.requireNonNull(Iterables.getOnlyElement(failovers.values()));
         }
 
         void step(Event event) {

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** A syslog server that misbehaves. The lab's MonitoringTest has a real one. */
 @Timeout(60)
 class SyslogOutputTest {
-    private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
     private final SyslogOutput output =
             new SyslogOutput(
                     new LogSettings.RemoteHost(
@@ -66,7 +67,7 @@ class SyslogOutputTest {
                             queue.submit("line");
                             return next.isDone();
                         });
-        try (Socket socket = Futures.getUnchecked(next)) {
+        try (Socket socket = Objects.requireNonNull(Futures.getUnchecked(next))) {
             assertThat(socket.getInputStream().readNBytes(5)).asString().isEqualTo("line\n");
         }
     }

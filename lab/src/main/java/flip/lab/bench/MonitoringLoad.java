@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ final class MonitoringLoad implements AutoCloseable {
     }
 
     private InputStream openStream() throws IOException {
-        Socket socket = new Socket("127.0.0.1", PORT);
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT);
         streams.add(socket);
         String request =
                 "GET /v1/events HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAccept: text/event-stream\r\n\r\n"
