@@ -67,6 +67,7 @@ public enum EventCode {
     // Configuration and orders.
     CONFIG_CHANGED(Severity.NOTICE),
     CLUSTER_PAUSED(Severity.WARNING),
+    ORDER_STOPPED(Severity.WARNING),
     CONFIG_UNCHANGED(Severity.INFO),
     CONFIG_WARNING(Severity.WARNING),
     CONFIG_REFUSED(Severity.ERROR),

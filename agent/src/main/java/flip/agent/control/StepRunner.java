@@ -8,9 +8,11 @@ import flip.agent.api.AdminCommand.Drill;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandResponse;
+import flip.agent.api.EventCode;
 import flip.agent.api.Selection;
 import flip.agent.os.TextSanitizer;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.agent.telemetry.Events;
 import flip.systems.Handover;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
@@ -32,8 +34,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs one command that takes several agreements: the steps of a drain, or a drill. Its orders end
@@ -45,8 +45,6 @@ final class StepRunner {
 
     /** Most tries of a step that other changes overtake. */
     private static final int MAX_TRIES = 5;
-
-    private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
     private final ProposalSubmitter proposals;
     private final HandoverMonitor monitor;
@@ -217,7 +215,8 @@ final class StepRunner {
             UnaryOperator<DocumentDraft> cleanUp,
             String undo) {
         String message = title + " has stopped: " + cause.getMessage();
-        log.warn("{}", message); // The client may be gone.
+        // The client may be gone.
+        Events.of(EventCode.ORDER_STOPPED).publish("{}", message);
         try {
             Handover back = retrying(() -> propose(cleanUp, title + " has stopped"));
             String state =

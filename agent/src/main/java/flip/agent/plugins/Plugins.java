@@ -38,8 +38,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The plugins of this host. A driver or listener that throws is switched off until the agent
@@ -49,8 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class Plugins {
     /** Time to load a jar, for a start or stop, and for a call of a listener. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Logger log = LoggerFactory.getLogger("flip.health");
 
     private final Duration callTimeout;
     private final Map<String, Plugin> byName = new TreeMap<>();
@@ -185,10 +181,11 @@ public final class Plugins {
                                 .getOrDefault(name, Threads.POOL)
                                 .execute(() -> stop(name, plugin, done)));
         if (!Uninterruptibles.awaitUninterruptibly(done, callTimeout)) {
-            log.warn(
-                    "these plugins did not stop within {} s: {}",
-                    callTimeout.toSeconds(),
-                    started.keySet());
+            Events.of(EventCode.PLUGIN_FAILED)
+                    .publish(
+                            "these plugins did not stop within {} s: {}",
+                            callTimeout.toSeconds(),
+                            started.keySet());
         }
     }
 
@@ -197,7 +194,12 @@ public final class Plugins {
         try {
             plugin.stop();
         } catch (Exception e) {
-            log.warn("plugin {} failed to stop: {}", name, TextSanitizer.printable(e.toString()));
+            Events.of(EventCode.PLUGIN_FAILED)
+                    .with("plugin", name)
+                    .publish(
+                            "plugin {} failed to stop: {}",
+                            name,
+                            TextSanitizer.printable(e.toString()));
         } finally {
             started.remove(name);
             done.countDown();
