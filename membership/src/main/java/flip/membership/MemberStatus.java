@@ -22,6 +22,8 @@ import java.time.Duration;
  * @param inOtherCluster whether the member is reached, and has a lease of another cluster
  * @param releaseProgress what that incarnation has released for a later epoch than {@code settled}
  * @param overdueGroups what the server should hold, and has lacked for some time
+ * @param silentSinceLastWill whether its last message came from its driver, so that its agent is
+ *     dead or hangs
  */
 public record MemberStatus(
         Incarnation incarnation,
@@ -35,7 +37,8 @@ public record MemberStatus(
         boolean suspected,
         boolean inOtherCluster,
         ReleaseProgress releaseProgress,
-        OverdueGroups overdueGroups) {
+        OverdueGroups overdueGroups,
+        boolean silentSinceLastWill) {
     /** Words for a member in another cluster, for the log and the status. They follow its id. */
     public static final String IN_OTHER_CLUSTER =
             "runs in another cluster, so data may have two owners: stop the agents of the wrong"

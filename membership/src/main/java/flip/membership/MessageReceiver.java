@@ -291,7 +291,8 @@ final class MessageReceiver {
                             member.isSuspected(),
                             isInOtherCluster(now, member),
                             memberIdentity.releaseProgress(),
-                            memberIdentity.overdueGroups()));
+                            memberIdentity.overdueGroups(),
+                            memberIdentity.isSilentSinceLastWill()));
         }
         return members.build();
     }

@@ -255,7 +255,10 @@ final class Prober {
                 effects.note(
                         new Notice.Told(
                                         Notice.Code.SERVER_ANSWERS,
-                                        member.id() + " answers again: no longer suspected")
+                                        member.id()
+                                                + (self.isReached(now, member.id())
+                                                        ? " answers again: no longer suspected"
+                                                        : " gets new time to answer: no longer suspected"))
                                 .with("server", member.id()));
             }
             member.setSuspected(silent);

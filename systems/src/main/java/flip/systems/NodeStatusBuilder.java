@@ -187,7 +187,8 @@ final class NodeStatusBuilder {
                 false,
                 false,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                false);
     }
 
     private static MemberStatus seen(Map<ServerId, MemberStatus> members, ServerId server) {

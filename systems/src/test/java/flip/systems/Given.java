@@ -295,6 +295,7 @@ public final class Given {
                 false,
                 false,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                false);
     }
 }

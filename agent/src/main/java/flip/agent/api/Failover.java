@@ -82,8 +82,13 @@ public record Failover(
                     + reason
                     + ", and no server can take over";
         }
-        if (endedAt != null && from.equals(to)) {
-            return names + " came back to " + target + " after an outage (" + reason + ")";
+        if (from.equals(to)) {
+            return names
+                    + (endedAt == null ? " should come back to " : " came back to ")
+                    + target
+                    + " after an outage ("
+                    + reason
+                    + ")";
         }
         String verb = endedAt == null ? " should move" : gapMs == null ? " went" : " moved";
         return names + verb + " from " + source + " to " + target + ", because " + reason;
@@ -97,7 +102,7 @@ public record Failover(
         boolean isReported =
                 steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
         boolean isUpperBound =
-                cause == Cause.SERVER_DOWN || (isReported && cause != Cause.SERVER_LEFT);
+                cause == Cause.SERVER_DOWN || (isReported && !cause.isAnnouncedLate());
         return "no owner for "
                 + (isUpperBound ? "up to " : "about ")
                 + (gapMs < 1000
@@ -110,8 +115,12 @@ public record Failover(
     public enum Cause {
         /** The owner was voted down. */
         SERVER_DOWN,
-        /** The agent of the owner was stopped, or it was killed and its driver handed over. */
+        /** The agent of the owner was stopped. */
         SERVER_LEFT,
+        /** The agent of the owner died or hung, and its driver handed over. */
+        AGENT_FAILED,
+        /** The owner lost its lease, and no quorum moved the data. Only that server reports it. */
+        LEASE_LOST,
         /** A health check, interface or driver of the owner failed. */
         UNHEALTHY,
         /** The script, job or check of a datum failed on the owner. */
@@ -125,7 +134,18 @@ public record Failover(
 
         /** Returns whether something failed. The other moves are planned. */
         public boolean isFailure() {
-            return this == SERVER_DOWN || this == UNHEALTHY || this == DATUM_FAILED;
+            return switch (this) {
+                case SERVER_DOWN, AGENT_FAILED, LEASE_LOST, UNHEALTHY, DATUM_FAILED -> true;
+                case SERVER_LEFT, ORDER, FAILBACK, REBALANCE -> false;
+            };
+        }
+
+        /**
+         * Returns whether the others hear of the release only after it, so that the gap may read
+         * short.
+         */
+        public boolean isAnnouncedLate() {
+            return this == SERVER_LEFT || this == AGENT_FAILED;
         }
     }
 

@@ -19,6 +19,7 @@ import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.Node;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -31,6 +32,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,11 @@ final class FailoverTracker {
         void stalled(Failover failover);
     }
 
+    private record Silence(Moment lastHeard, Moment suspected) {}
+
+    /** End of this server's lease, and the plan at that time. */
+    private record Lapse(Moment at, Plan plan) {}
+
     private final ServerId self;
     private final Node node;
     private final Listener listener;
@@ -70,7 +77,8 @@ final class FailoverTracker {
     private final ListMultimap<String, OpenFailover> open =
             MultimapBuilder.treeKeys().arrayListValues().build();
 
-    private final Map<ServerId, Moment> suspectedAt = new HashMap<>();
+    /** Silent servers. An answer alone ends no silence: the server must have its lease back. */
+    private final Map<ServerId, Silence> silences = new HashMap<>();
 
     /** When each server asked to leave, which it does right after its release. */
     private final Map<ServerId, Moment> leftAt = new HashMap<>();
@@ -79,6 +87,15 @@ final class FailoverTracker {
     private long acceptedEpoch;
     private Moment acceptedAt = Moment.NEVER;
     private Moment leaseUntil = Moment.NEVER;
+    private Optional<Lapse> lapse = Optional.empty();
+    private boolean leased;
+
+    /** Latest moment at which this server had no lease. */
+    private Moment unleasedAt = Moment.NEVER;
+
+    /** Latest moment at which the others may have gone on without this server. */
+    private Moment absentAt = Moment.NEVER;
+
     private long lastId;
 
     FailoverTracker(ServerId self, Node node, long lastId, Listener listener) {
@@ -93,9 +110,16 @@ final class FailoverTracker {
     void update(Moment now, Instant time, List<Notice> notices) {
         Plan before = plan;
         plan = node.plan();
+        if (!plan.view().isUp(self) || (!leased && plan.epoch() > before.epoch() + 1)) {
+            absentAt = now;
+        }
         for (Notice notice : notices) {
             if (notice instanceof Notice.Suspected suspected) {
-                suspectedAt.put(suspected.server(), now);
+                MemberStatus member = node.members().get(suspected.server());
+                if (member != null) {
+                    silences.putIfAbsent(
+                            suspected.server(), new Silence(now.minus(member.silent()), now));
+                }
             } else if (notice instanceof Notice.Voted voted
                     && voted.change() instanceof Change.Out out) {
                 leftAt.putIfAbsent(out.server(), now);
@@ -106,7 +130,8 @@ final class FailoverTracker {
                 assign(now, time, before, assigned);
             }
         }
-        leaseUntil = Moment.later(leaseUntil, node.leaseUntil());
+        trackLease(now, time);
+        endSilences();
         if (plan != before) {
             leftAt.clear();
             open.values().forEach(it -> it.planChanged(now, time));
@@ -120,6 +145,79 @@ final class FailoverTracker {
     /** Drops the failovers that have not ended. */
     void forget() {
         open.clear();
+    }
+
+    private void endSilences() {
+        if (!silences.isEmpty()) {
+            Map<ServerId, MemberStatus> members = node.members();
+            silences.keySet()
+                    .removeIf(id -> !plan.view().isUp(id) || isServing(id, members.get(id)));
+        }
+    }
+
+    private boolean isServing(ServerId id, @Nullable MemberStatus member) {
+        return member != null
+                && member.reached()
+                && member.leased()
+                && plan.view().isUp(id, member.incarnation());
+    }
+
+    private void trackLease(Moment now, Instant time) {
+        boolean hadLease = leased;
+        leased = node.leaseUntil().isAfter(now);
+        if (!leased) {
+            unleasedAt = now;
+            if (hadLease) {
+                lapse = Optional.of(new Lapse(Moment.earlier(now, leaseUntil), plan));
+            }
+        } else {
+            lapse.filter(it -> it.at().isAfter(absentAt))
+                    .ifPresent(it -> openOutages(now, time, it));
+            lapse = Optional.empty();
+        }
+        leaseUntil = Moment.later(leaseUntil, node.leaseUntil());
+    }
+
+    /**
+     * Records the data that this server released without a lease, and now takes again. Only now is
+     * it certain that no other server had them.
+     */
+    private void openOutages(Moment now, Instant time, Lapse ended) {
+        for (SystemSpec spec : plan.systems().values()) {
+            if (spec.policy() != SystemSpec.NoQuorumPolicy.STOP
+                    || spec.kind() == SystemSpec.Kind.REPLICATE) {
+                continue;
+            }
+            Set<String> groups = new LinkedHashSet<>();
+            for (DataGroup group : spec.groups()) {
+                DatumName name = new DatumName(spec.name(), group.data().get(0).id());
+                if (plan.owners(name).contains(self)
+                        && ended.plan().owners(name).contains(self)
+                        && node.stateOf(name) != HoldingState.ALIVE) {
+                    groups.add(group.name());
+                }
+            }
+            open.get(spec.name()).forEach(it -> groups.removeAll(it.groups));
+            if (!groups.isEmpty()) {
+                FailoverTimeline timeline =
+                        new FailoverTimeline(ended.at(), time.minus(now.since(ended.at())));
+                timeline.missedAgreement();
+                timeline.mark(Stage.RELEASED, ended.at(), self, true);
+                OpenFailover outage =
+                        new OpenFailover(
+                                spec,
+                                groups,
+                                self,
+                                Cause.LEASE_LOST,
+                                self + " lost its lease",
+                                timeline);
+                outage.witnessed = true;
+                outage.retarget(now, List.of(self));
+                outage.obstacle =
+                        "Look for a lost quorum, a stalled host, or a driver that ended: `flip events` tells.";
+                open.put(spec.name(), outage);
+            }
+        }
     }
 
     private void assign(Moment now, Instant time, Plan before, Notice.Assigned assigned) {
@@ -152,7 +250,11 @@ final class FailoverTracker {
                             groups,
                             assigned.from().get(0),
                             cause,
-                            assigned.reason(),
+                            cause == Cause.AGENT_FAILED
+                                    ? "the agent of "
+                                            + assigned.from().get(0)
+                                            + " died or hung, and its driver handed over"
+                                    : assigned.reason(),
                             newTimeline(now, time));
             failover.begin(now, before.view());
             failover.retarget(now, assigned.to());
@@ -180,7 +282,12 @@ final class FailoverTracker {
                         view.stateOf(from)
                                 .filter(it -> it.state() == ServerState.State.DOWN)
                                 .isPresent();
-                return isDown ? Cause.SERVER_DOWN : Cause.SERVER_LEFT;
+                MemberStatus member = node.members().get(from);
+                if (member != null && member.silentSinceLastWill()) {
+                    return Cause.AGENT_FAILED;
+                }
+                // A server that was cut off may ask to leave when it is heard again.
+                return isDown || silences.containsKey(from) ? Cause.SERVER_DOWN : Cause.SERVER_LEFT;
             }
             if (placed.group().blockingConstraint(from).isPresent()) {
                 return Cause.ORDER;
@@ -277,17 +384,24 @@ final class FailoverTracker {
         private void markSilence(Moment now) {
             Timing timing = plan.timing();
             MemberStatus member = node.members().get(from);
+            Silence silence = silences.get(from);
             Moment heard;
             if (from.equals(self) && !leaseUntil.equals(Moment.NEVER)) {
                 heard = Moment.earlier(now, leaseUntil).minus(timing.pingTimeout());
                 timeline.mark(Stage.LAST_HEARD, heard, from, true);
-            } else if (!witnessed || member == null || member.incarnation().identity() == 0) {
-                witnessed = false; // The silence may be older than this agent.
+            } else if (!witnessed
+                    || member == null
+                    || member.incarnation().identity() == 0
+                    || (silence != null && silence.lastHeard().isBefore(absentAt))) {
+                witnessed = false; // The silence may be older than this agent, or be its own fault.
                 return;
-            } else if (member.suspected()) {
-                heard = now.minus(member.silent());
+            } else if (silence != null) {
+                heard = silence.lastHeard();
                 timeline.mark(Stage.LAST_HEARD, heard, from, false);
-                timeline.mark(Stage.SUSPECTED, suspectedAt.getOrDefault(from, now), from, false);
+                timeline.mark(Stage.SUSPECTED, silence.suspected(), from, false);
+                if (unleasedAt.isAfter(heard.plus(timing.longestBinding()))) {
+                    obstacle = "The failover waited for a quorum. No setting shortens that.";
+                }
             } else { // Only the voters have watched it, and they wait for so long.
                 heard = now.minus(timing.longestBinding());
                 timeline.mark(Stage.LAST_HEARD, heard, from, true);
@@ -487,7 +601,7 @@ final class FailoverTracker {
                     timeline.startedAt(),
                     ended ? timeline.endedAt() : null,
                     ended ? Long.valueOf(timeline.gap().toMillis()) : null,
-                    timeline.isEstimated() || cause == Cause.SERVER_LEFT,
+                    timeline.isEstimated() || cause.isAnnouncedLate(),
                     timeline.steps(),
                     ended && obstacle.isEmpty()
                             ? timeline.advice(cause, spec, plan.timing())

@@ -15,10 +15,14 @@ const STEPS = {
   acquired: (server) => `Acquired by ${server}`,
 };
 
-export const isFailure = ({ cause }) => ["server_down", "unhealthy", "datum_failed"].includes(cause);
+export const isFailure = ({ cause }) =>
+  ["server_down", "agent_failed", "lease_lost", "unhealthy", "datum_failed"].includes(cause);
 
 /** The agent words a reason to follow "because". */
 const reasonOf = ({ reason }) => reason.replace(/^of /, "");
+
+export const route = ({ from, to }) =>
+  from[0] === to[0] ? `back to ${names(to)}` : `from ${names(from)} to ${names(to)}`;
 
 function subject(failover, status) {
   if (failover.count === 1) return failover.data[0];
@@ -31,7 +35,7 @@ function gap({ ended_at, gap_ms, estimated, cause, steps }) {
   if (!estimated) return duration(gap_ms);
   // The same rule as in `flip events`.
   const isReported = steps.some((it) => it.step === "acquired" && it.estimated);
-  const isUpperBound = cause === "server_down" || (isReported && cause !== "server_left");
+  const isUpperBound = cause === "server_down" || (isReported && !["server_left", "agent_failed"].includes(cause));
   return `${isUpperBound ? "up to" : "about"} ${duration(gap_ms)}`;
 }
 
@@ -55,7 +59,7 @@ function Row({ failover }) {
   return html`
     <tr>
       <th scope="row"><button class="link" onClick=${tell}>${clock(failover.started_at)}</button></th>
-      <td><b>${subject(failover, status)}</b> from ${names(failover.from)} to ${names(failover.to)}</td>
+      <td><b>${subject(failover, status)}</b> ${route(failover)}</td>
       <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${reasonOf(failover)} /><//></td>
       <td>${gap(failover)}</td>
     </tr>
@@ -74,7 +78,7 @@ export function Story({ failover: opened }) {
     </li>
   `;
   return html`
-    <${Dialog} title="${subject(failover, status)} from ${names(failover.from)} to ${names(failover.to)}">
+    <${Dialog} title="${subject(failover, status)} ${route(failover)}">
       <dl class="facts">
         <dt>When</dt>
         <dd>${clock(failover.started_at)}</dd>

@@ -1,7 +1,7 @@
 // The time line of one datum: a bar for each owner, and a mark for each gap.
 
 import { html } from "./lib.js";
-import { Story, isFailure } from "./failovers.js";
+import { Story, isFailure, route } from "./failovers.js";
 import { clock, names } from "./format.js";
 import { blindSpansOf, overlay, spansOf } from "./model.js";
 import { usePage } from "./widgets.js";
@@ -59,7 +59,7 @@ export function Timeline({ datum, failovers, range }) {
   function draw({ start, end, owners, failover }) {
     const style = { left: `${percent(start)}%`, width: `${percent(end) - percent(start)}%` };
     if (failover) {
-      const label = `${clock(start)}: from ${names(failover.from)} to ${names(failover.to)}`;
+      const label = `${clock(start)}: ${route(failover)}`;
       return html`
         <button
           key=${failover.id}

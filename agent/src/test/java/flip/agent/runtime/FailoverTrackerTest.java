@@ -147,6 +147,36 @@ class FailoverTrackerTest {
                         Instant.EPOCH.plusNanos(large.server("b").acquiredAt.nanos()).toString());
     }
 
+    @Test
+    void aLostQuorumIsAGapAlthoughNothingMoves() {
+        standby.isCutOff = true;
+        arbiter.isCutOff = true;
+        cluster.runFor(10);
+        arbiter.isCutOff = false;
+        cluster.runFor(10);
+
+        assertThat(owner.only().cause()).isEqualTo(Cause.LEASE_LOST);
+        assertThat(owner.only().gapMs()).isBetween(9000L, 10_500L);
+    }
+
+    @Test
+    void aFailoverThatWaitsForAQuorumKeepsItsFirstSuspicion() {
+        arbiter.isCutOff = true;
+        cluster.runFor(10);
+        Moment cut = cutOffOwner();
+        arbiter.isCutOff = false;
+        cluster.runFor(10);
+
+        assertThat(standby.only().gapMs()).isGreaterThan(10_000L);
+        assertThat(standby.only().advice()).contains("waited for a quorum");
+        assertThat(standby.only().steps())
+                .filteredOn(it -> it.step() == Stage.SUSPECTED)
+                .extracting(it -> Instant.parse(it.time()))
+                .singleElement()
+                .matches(it -> it.isBefore(Instant.EPOCH.plusNanos(cut.nanos()).plusSeconds(2)));
+        assertThat(arbiter.only().gapMs()).isNull();
+    }
+
     private Moment cutOffOwner() {
         Moment cut = cluster.now();
         owner.isCutOff = true;
