@@ -151,7 +151,7 @@ final class AssignmentChanges {
                 .findFirst()
                 .orElse(
                         isRevised(before, after)
-                                ? "of an operator's change"
+                                ? "the orders or the configuration changed"
                                 : "the data of missing servers are dealt anew");
     }
 

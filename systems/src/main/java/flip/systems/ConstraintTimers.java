@@ -48,9 +48,12 @@ public final class ConstraintTimers {
                         .filter(it -> view.isUp(it) && it.compareTo(self) < 0)
                         .count();
         Map<Constraint, Duration> left =
-                Maps.transformValues(
+                Maps.transformEntries(
                         left(inForce, nowMillis, nowNanos),
-                        it -> it.plus(RETRY_DELAY.multipliedBy(turn)));
+                        (order, time) ->
+                                turn == 0 && isAbandoned(order, view)
+                                        ? Duration.ofNanos(-1)
+                                        : time.plus(RETRY_DELAY.multipliedBy(turn)));
         ImmutableList<Constraint> expired =
                 ImmutableList.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
         return left.values().stream()
@@ -86,5 +89,10 @@ public final class ConstraintTimers {
         }
         knownSinceNanos.keySet().retainAll(left.keySet());
         return left;
+    }
+
+    /** Returns whether the order is a step of a command whose agent has ended. */
+    public static boolean isAbandoned(Constraint order, View view) {
+        return order.note().coordinator().filter(it -> it.isGone(view)).isPresent();
     }
 }

@@ -99,12 +99,9 @@ public record Failover(
         if (gapMs == null) {
             return endedAt == null ? "no owner yet" : "this server could not measure the gap";
         }
-        boolean isReported =
-                steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
-        boolean isUpperBound =
-                cause == Cause.SERVER_DOWN || (isReported && !cause.isAnnouncedLate());
+        // A datum may work until its `down` ends, or after its owner was last heard.
         return "no owner for "
-                + (isUpperBound ? "up to " : "about ")
+                + (cause.isAnnouncedLate() ? "about " : "up to ")
                 + (gapMs < 1000
                         ? gapMs + " ms"
                         : String.format(Locale.ROOT, "%.1f s", gapMs / 1000.0));

@@ -186,6 +186,9 @@ final class StatusTable {
     }
 
     private static String since(ServerReport server) {
+        if (server.state().equals("up") && server.suspected()) {
+            return DurationText.text(server.silentMs());
+        }
         return (server.sinceExact() ? "" : "at least ") + DurationText.text(server.sinceMs());
     }
 

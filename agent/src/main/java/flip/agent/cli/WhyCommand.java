@@ -3,6 +3,8 @@ package flip.agent.cli;
 import com.google.common.collect.Streams;
 import flip.agent.api.ApiJson;
 import flip.agent.api.Failover;
+import flip.agent.api.Severity;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
@@ -61,6 +63,9 @@ final class WhyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CliException {
         List<Failover> all = failovers(client);
+        if (!json) {
+            printPresentOutage();
+        }
         List<Failover> matching =
                 all.stream()
                         .filter(it -> filter.matches(it) && id.orElse(it.id()) == it.id())
@@ -90,6 +95,20 @@ final class WhyCommand implements Callable<Integer> {
                                                 .formatted(it.reason(), it.id())));
         lines.forEach(line -> out.println(Terminal.wrapped(line, COLUMNS)));
         return 0;
+    }
+
+    /** An outage without a quorum is no failover yet, but it is what the reader asks about. */
+    private void printPresentOutage() throws CliException {
+        client.get("/v1/status").as(StatusReport::fromJson).problems().stream()
+                .filter(it -> it.severity() == Severity.CRITICAL)
+                .findFirst()
+                .map(
+                        it ->
+                                Terminal.wrapped(
+                                                "Now: " + it.message() + ". See `flip status`.",
+                                                COLUMNS)
+                                        + "\n")
+                .ifPresent(spec.commandLine().getOut()::println);
     }
 
     private static List<String> story(Failover failover) {

@@ -199,7 +199,8 @@ public final class CommandExecutor {
                 throw proposals.overtaken(agreed);
             }
             proposals.requireAgreeable(agreed.clusterSpec());
-            StepRunner steps = new StepRunner(proposals, monitor, agreed, author, progress);
+            StepRunner steps =
+                    new StepRunner(proposals, monitor, agreed, host.self(), author, progress);
             if (command instanceof Drill drill) {
                 return steps.drill(drill, request.dryRun());
             }
@@ -292,6 +293,11 @@ public final class CommandExecutor {
                 clause = MoveText.of(moves, next, "would move", "would go");
             } else {
                 clause = MoveText.of(moves, next, "moved", "went");
+                if (command instanceof AdminCommand.Move
+                        && moves.size() == 1
+                        && clause.isPresent()) {
+                    return clause.get() + ", and is kept there";
+                }
             }
             return (request.dryRun() ? "dry run: " : "")
                     + summary

@@ -291,7 +291,9 @@ public final class ConfigReconciler implements AutoCloseable {
 
     private void proposeRemoval(Agreed agreed, List<Constraint> over) {
         String summary =
-                "the time is over for: "
+                (over.stream().allMatch(it -> ConstraintTimers.isAbandoned(it, agreed.view()))
+                                ? "a command has lost its agent, which ends: "
+                                : "the time is over for: ")
                         + ConfigDifferences.sentence(
                                 over.stream()
                                         .map(

@@ -258,7 +258,7 @@ final class ProblemFinder {
                                 : problem(
                                         ProblemCode.NOT_HELD,
                                         name,
-                                        "is not on " + owner + " yet: " + cause.text());
+                                        "is not on " + owner + ": " + cause.text());
                 add(
                         problem.with("server", owner)
                                 .with("cause", cause.label())

@@ -2,6 +2,7 @@ package flip.agent.control;
 
 import static flip.agent.os.ShellQuoting.flip;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import flip.agent.api.AdminCommand.Drain;
 import flip.agent.api.AdminCommand.Drill;
@@ -13,6 +14,7 @@ import flip.agent.api.Selection;
 import flip.agent.os.TextSanitizer;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.ServerId;
 import flip.systems.Handover;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
@@ -48,6 +50,7 @@ final class StepRunner {
 
     private final ProposalSubmitter proposals;
     private final HandoverMonitor monitor;
+    private final ServerId self;
     private final String author;
     private final Consumer<CommandResponse> progress;
     private final List<Move> arrived = new ArrayList<>();
@@ -61,11 +64,13 @@ final class StepRunner {
             ProposalSubmitter proposals,
             HandoverMonitor monitor,
             Agreed agreed,
+            ServerId self,
             String author,
             Consumer<CommandResponse> progress) {
         this.proposals = proposals;
         this.monitor = monitor;
         this.agreed = agreed;
+        this.self = self;
         this.author = author;
         this.progress = progress;
     }
@@ -218,7 +223,16 @@ final class StepRunner {
         // The client may be gone.
         Events.of(EventCode.ORDER_STOPPED).publish("{}", message);
         try {
-            Handover back = retrying(() -> propose(cleanUp, title + " has stopped"));
+            Handover back =
+                    retrying(
+                            () ->
+                                    propose(
+                                            cleanUp,
+                                            Ascii.truncate(
+                                                            message,
+                                                            Constraint.Metadata.MAX_LENGTH,
+                                                            "...")
+                                                    + "; its moves are taken back"));
             String state =
                     monitor.awaitData(back, true, reporter(message))
                             .map(it -> ", but " + it)
@@ -244,7 +258,12 @@ final class StepRunner {
                         server,
                         group.system(),
                         group.group(),
-                        new Constraint.Metadata(author, now, now + lifetime.toMillis(), reason));
+                        new Constraint.Metadata(
+                                author,
+                                now,
+                                now + lifetime.toMillis(),
+                                reason,
+                                Constraint.Coordinator.of(self, agreed.view())));
         return propose(
                 draft -> draft.add(order), order.sentence(agreed.clusterSpec().systems().values()));
     }

@@ -18,9 +18,6 @@ const STEPS = {
 export const isFailure = ({ cause }) =>
   ["server_down", "agent_failed", "lease_lost", "unhealthy", "datum_failed"].includes(cause);
 
-/** The agent words a reason to follow "because". */
-const reasonOf = ({ reason }) => reason.replace(/^of /, "");
-
 export const route = ({ from, to }) =>
   from[0] === to[0] ? `back to ${names(to)}` : `from ${names(from)} to ${names(to)}`;
 
@@ -29,14 +26,11 @@ function subject(failover, status) {
   return count(failover.count, status.systems[failover.system]?.resource ?? "datum");
 }
 
-function gap({ ended_at, gap_ms, estimated, cause, steps }) {
+function gap({ ended_at, gap_ms, cause }) {
   if (!ended_at) return "not over yet";
   if (gap_ms === null) return "not known";
-  if (!estimated) return duration(gap_ms);
   // The same rule as in `flip events`.
-  const isReported = steps.some((it) => it.step === "acquired" && it.estimated);
-  const isUpperBound = cause === "server_down" || (isReported && !["server_left", "agent_failed"].includes(cause));
-  return `${isUpperBound ? "up to" : "about"} ${duration(gap_ms)}`;
+  return `${["server_left", "agent_failed"].includes(cause) ? "about" : "up to"} ${duration(gap_ms)}`;
 }
 
 export function Failovers() {
@@ -60,7 +54,7 @@ function Row({ failover }) {
     <tr>
       <th scope="row"><button class="link" onClick=${tell}>${clock(failover.started_at)}</button></th>
       <td><b>${subject(failover, status)}</b> ${route(failover)}</td>
-      <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${reasonOf(failover)} /><//></td>
+      <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${failover.reason} /><//></td>
       <td>${gap(failover)}</td>
     </tr>
   `;
@@ -83,7 +77,7 @@ export function Story({ failover: opened }) {
         <dt>When</dt>
         <dd>${clock(failover.started_at)}</dd>
         <dt>Cause</dt>
-        <dd>${reasonOf(failover)}</dd>
+        <dd>${failover.reason}</dd>
         <dt>Without an owner</dt>
         <dd><b>${gap(failover)}</b></dd>
         <dt>System ${failover.system}</dt>

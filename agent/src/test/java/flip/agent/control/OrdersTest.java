@@ -9,6 +9,8 @@ import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.ConstraintTimers;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
 import flip.systems.placement.DocumentDraft;
@@ -189,5 +191,30 @@ class OrdersTest {
         assertThat(answer.undo()).isEqualTo("flip failback z db");
         assertThatThrownBy(() -> cluster.order("'command': 'failback', 'datum': 'g'"))
                 .hasMessageContaining("name one of [job, z]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DRAIN, DRILL})
+    void theStepsOfACommandEndWithItsAgent(String command) {
+        List<String> documents = new CopyOnWriteArrayList<>();
+        cluster.arrival = moves -> documents.add(cluster.document.configuration().text());
+        cluster.order(command);
+        ServerId agent = new ServerId("a");
+        List<Constraint> steps =
+                new AgreedSpecReader(agent).read(documents.get(0)).revision().constraints();
+        long given = steps.get(0).note().atMillis();
+
+        assertThat(
+                        new ConstraintTimers()
+                                .check(agent, cluster.now().view(), steps, given, 0)
+                                .orElseThrow()
+                                .expired())
+                .isEmpty();
+        assertThat(
+                        new ConstraintTimers()
+                                .check(new ServerId("b"), View.NONE, steps, given, 0)
+                                .orElseThrow()
+                                .expired())
+                .isEqualTo(steps);
     }
 }

@@ -305,7 +305,7 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly("ip/10.0.0.1 is not on flip1 yet: flip has not released it");
+                .containsExactly("ip/10.0.0.1 is not on flip1: flip has not released it");
         assertThat(report().problems().get(0).fields())
                 .isEqualTo(
                         Map.of(
@@ -374,8 +374,7 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .containsExactly(
-                        "ip/10.0.0.1 is not on flip yet: `alive` has not succeeded on flip");
+                .containsExactly("ip/10.0.0.1 is not on flip: `alive` has not succeeded on flip");
     }
 
     @Test
@@ -386,7 +385,7 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems())
                 .extracting(Problem::message)
-                .contains("ip/10.0.0.1 is not on flip yet: flip has no lease");
+                .contains("ip/10.0.0.1 is not on flip: flip has no lease");
     }
 
     @Test

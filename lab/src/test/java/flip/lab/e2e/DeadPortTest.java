@@ -34,6 +34,8 @@ class DeadPortTest {
         fixture.bootAndStart("flip1");
         fixture.awaitProblem("flip1", "no server hears this host on interface eth0");
         fixture.assertNothingMovesFor(Duration.ofSeconds(1));
+        // Also after the others have agreed that it waits.
+        fixture.awaitProblem("flip1", "no server hears this host on interface eth0");
         assertThat(fixture.lab().timeline().since(since))
                 .noneMatch(it -> it.address().equals(FIRST));
 

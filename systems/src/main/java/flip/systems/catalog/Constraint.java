@@ -1,7 +1,9 @@
 package flip.systems.catalog;
 
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -45,10 +47,21 @@ public record Constraint(Kind kind, String server, String system, String group, 
      * @param atMillis time of day at which it was given, in milliseconds since 1970
      * @param untilMillis time of day at which it ends; 0 for none
      * @param reason one line; may be empty
+     * @param coordinator agent that runs the drain or drill of which the order is a step
      */
-    public record Metadata(String author, long atMillis, long untilMillis, String reason) {
+    public record Metadata(
+            String author,
+            long atMillis,
+            long untilMillis,
+            String reason,
+            Optional<Coordinator> coordinator) {
         /** Most characters of author and reason. */
         public static final int MAX_LENGTH = 200;
+
+        /** Makes the metadata of an order that needs no agent to go on. */
+        public Metadata(String author, long atMillis, long untilMillis, String reason) {
+            this(author, atMillis, untilMillis, reason, Optional.empty());
+        }
 
         public Metadata {
             if (!isLine(author)
@@ -59,6 +72,20 @@ public record Constraint(Kind kind, String server, String system, String group, 
                                 + MAX_LENGTH
                                 + " characters");
             }
+        }
+    }
+
+    /** Agent that runs a command of several steps. The steps end with its incarnation. */
+    public record Coordinator(ServerId server, long incarnation) {
+        /** Returns the present incarnation of a server; empty unless that is up. */
+        public static Optional<Coordinator> of(ServerId server, View view) {
+            return view.stateOf(server)
+                    .filter(it -> view.isUp(server))
+                    .map(it -> new Coordinator(server, it.incarnation().number()));
+        }
+
+        public boolean isGone(View view) {
+            return of(server, view).filter(this::equals).isEmpty();
         }
     }
 

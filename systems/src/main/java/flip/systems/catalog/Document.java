@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
@@ -23,7 +24,7 @@ import java.util.function.BiFunction;
  * <pre>
  * revision  NUMBER  AUTHOR  SUMMARY
  * key       ID
- * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON
+ * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [COORDINATOR  INCARNATION]
  * homes     SYSTEM  SERVERS  SERVERS ...
  * </pre>
  *
@@ -110,7 +111,10 @@ public final class Document {
                     note.author(),
                     note.atMillis(),
                     note.untilMillis(),
-                    note.reason());
+                    note.reason()
+                            + note.coordinator()
+                                    .map(by -> "\t" + by.server() + "\t" + by.incarnation())
+                                    .orElse(""));
         }
         for (SystemSpec spec : systems.values()) {
             text.append("homes\t").append(spec.name());
@@ -185,7 +189,13 @@ public final class Document {
                         field(line, 5),
                         number(field(line, 6), 10),
                         number(field(line, 7), 10),
-                        field(line, 8)));
+                        field(line, 8),
+                        line.size() > 9
+                                ? Optional.of(
+                                        new Constraint.Coordinator(
+                                                new ServerId(field(line, 9)),
+                                                number(field(line, 10), 10)))
+                                : Optional.empty()));
     }
 
     private static List<ServerId> servers(SystemSpec spec, String digits) {

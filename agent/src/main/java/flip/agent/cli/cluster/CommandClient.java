@@ -11,6 +11,7 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
+import flip.agent.os.IpAddress;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -147,7 +148,9 @@ final class CommandClient {
         TextColors colors = TextColors.ofOutput();
         answer.differences()
                 .forEach(it -> out().println(it.startsWith("-") ? colors.warning(it) : it));
-        Table table = new Table("SYSTEM", "DATUM", "FROM", "TO");
+        boolean addresses =
+                answer.moves().stream().allMatch(it -> IpAddress.ofDatum(it.datum()).isPresent());
+        Table table = new Table("SYSTEM", addresses ? "ADDRESS" : "DATUM", "FROM", "TO");
         answer.moves()
                 .forEach(
                         it ->

@@ -275,7 +275,10 @@ public final class AdminClient {
         }
         String head = method + " " + path + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\n";
         int length = body.getBytes(StandardCharsets.UTF_8).length;
-        return sendToSocket(head + "Content-Length: " + length + "\r\n\r\n" + body, limit);
+        return sendToSocket(
+                head + "Content-Length: " + length + "\r\n\r\n" + body,
+                limit,
+                method.equals("POST"));
     }
 
     /** Options count before variables, and FLIP_SOCKET before FLIP_URL. */
@@ -302,18 +305,25 @@ public final class AdminClient {
         return Optional.ofNullable(System.getenv(name)).filter(it -> !it.isEmpty());
     }
 
-    private Response sendToSocket(String request, long limit) throws CliException {
+    private Response sendToSocket(String request, long limit, boolean isCommand)
+            throws CliException {
         Path path = socket();
+        boolean sent = false;
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             CompletableFuture.delayedExecutor(limit, SECONDS).execute(() -> close(channel));
             channel.connect(UnixDomainSocketAddress.of(path));
             agentUser = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
+            sent = true;
             return answer(Channels.newInputStream(channel).readNBytes(MAX_ANSWER_BYTES));
         } catch (AsynchronousCloseException e) {
-            throw silent(path, "no answer for " + limit + " s");
+            throw sent && isCommand
+                    ? unanswered("waited " + limit + " s")
+                    : silent(path, "no answer for " + limit + " s");
         } catch (IOException e) {
-            throw silent(path, String.valueOf(e.getMessage()));
+            throw sent && isCommand
+                    ? unanswered("the connection ended")
+                    : silent(path, String.valueOf(e.getMessage()));
         }
     }
 
@@ -323,6 +333,15 @@ public final class AdminClient {
         } catch (IOException e) {
             throw new AssertionError("closing a socket", e);
         }
+    }
+
+    /** The error for a command that was sent, and may have begun. */
+    static CliException unanswered(String reason) {
+        return new CliException(
+                ExitCode.UNFINISHED,
+                "the agent has not answered ("
+                        + reason
+                        + "), and the command may have begun: see `flip status` on another server");
     }
 
     private static CliException silent(Path socket, String reason) {

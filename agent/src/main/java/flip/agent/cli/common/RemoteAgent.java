@@ -59,6 +59,7 @@ final class RemoteAgent {
     /** Sends a request. The body is JSON, or empty. */
     AdminClient.Response send(String method, String path, String body, Duration timeout)
             throws CliException {
+        boolean sent = false;
         try {
             HttpURLConnection http =
                     (HttpURLConnection)
@@ -75,10 +76,13 @@ final class RemoteAgent {
                 http.setRequestProperty("Content-Type", "application/json");
                 http.setDoOutput(true);
                 http.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+                sent = true;
             }
             return read(http);
         } catch (IOException e) {
-            throw new CliException(ExitCode.NO_AGENT, explain(e));
+            throw sent
+                    ? AdminClient.unanswered(String.valueOf(e.getMessage()))
+                    : new CliException(ExitCode.NO_AGENT, explain(e));
         }
     }
 
