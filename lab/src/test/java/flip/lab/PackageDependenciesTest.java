@@ -51,7 +51,7 @@ class PackageDependenciesTest {
             runtime     -> address api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
             control     -> metrics runtime api config config.json disk driver dump net script telemetry
-            http        -> api config
+            http        -> api config telemetry
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump net
             cli.doctor  -> cli.common api config config.json net script

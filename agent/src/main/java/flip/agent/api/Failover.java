@@ -100,8 +100,13 @@ public record Failover(
             return endedAt == null ? "no owner yet" : "this server could not measure the gap";
         }
         // A datum may work until its `down` ends, or after its owner was last heard.
+        boolean isReported =
+                steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
+        boolean isUpperBound =
+                cause == Cause.SERVER_DOWN
+                        || (!cause.isAnnouncedLate() && (isReported || gapMs >= 1000));
         return "no owner for "
-                + (cause.isAnnouncedLate() ? "about " : "up to ")
+                + (isUpperBound ? "up to " : "about ")
                 + (gapMs < 1000
                         ? gapMs + " ms"
                         : String.format(Locale.ROOT, "%.1f s", gapMs / 1000.0));

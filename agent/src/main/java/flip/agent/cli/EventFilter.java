@@ -3,6 +3,7 @@ package flip.agent.cli;
 import com.google.common.base.Splitter;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Failover;
+import flip.agent.api.StatusReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,5 +71,27 @@ final class EventFilter {
 
     private static Stream<String> values(Map<String, String> fields, String... names) {
         return Stream.of(names).flatMap(name -> Stream.ofNullable(fields.get(name)));
+    }
+
+    /**
+     * Names a server or system that the cluster does not have now. Old events may still name it.
+     */
+    Optional<String> unknownName(StatusReport report) {
+        return server.filter(it -> !report.servers().containsKey(it))
+                .map(
+                        it ->
+                                "there is no server "
+                                        + it
+                                        + "; the servers are "
+                                        + report.servers().keySet())
+                .or(
+                        () ->
+                                system.filter(it -> !report.systems().containsKey(it))
+                                        .map(
+                                                it ->
+                                                        "there is no system "
+                                                                + it
+                                                                + "; the systems are "
+                                                                + report.systems().keySet()));
     }
 }

@@ -27,7 +27,11 @@ import picocli.CommandLine.Spec;
             "Shows what happened, in order: each failover with its cause and its gap, health, orders and failures.",
             "The agent of this host is asked. It remembers some thousand events, also after a restart. While it does not run, read the file `events` in its data_dir."
         },
-        exitCodeList = {"0:The events are shown.", "3:No agent answers."},
+        exitCodeList = {
+            "0:The events are shown.",
+            "1:There is no such server or system.",
+            "3:No agent answers."
+        },
         footer = {
             "  flip events --since 1h",
             "  flip events --since 03:00 --until 03:30 --details",
@@ -73,6 +77,10 @@ final class EventsCommand implements Callable<Integer> {
         Range<Instant> period = period();
         printNew(period);
         if (!printed && !follow && !json) {
+            Optional<String> unknown = filter.unknownName(client.status());
+            if (unknown.isPresent()) {
+                throw new CliException(ExitCode.FAILED, unknown.get());
+            }
             spec.commandLine()
                     .getErr()
                     .println("flip: no event matches" + (details ? "" : "; --details shows more"));

@@ -4,7 +4,6 @@ import com.google.common.collect.Streams;
 import flip.agent.api.ApiJson;
 import flip.agent.api.Failover;
 import flip.agent.api.Severity;
-import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
@@ -99,7 +98,7 @@ final class WhyCommand implements Callable<Integer> {
 
     /** An outage without a quorum is no failover yet, but it is what the reader asks about. */
     private void printPresentOutage() throws CliException {
-        client.get("/v1/status").as(StatusReport::fromJson).problems().stream()
+        client.status().problems().stream()
                 .filter(it -> it.severity() == Severity.CRITICAL)
                 .findFirst()
                 .map(
@@ -109,6 +108,7 @@ final class WhyCommand implements Callable<Integer> {
                                                 COLUMNS)
                                         + "\n")
                 .ifPresent(spec.commandLine().getOut()::println);
+        spec.commandLine().getOut().flush();
     }
 
     private static List<String> story(Failover failover) {

@@ -2,12 +2,14 @@ package flip.agent.http;
 
 import com.google.common.collect.Comparators;
 import flip.agent.api.AdminService;
+import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.Tokens;
 import flip.agent.config.HttpSettings;
 import flip.agent.os.ShellQuoting;
 import flip.agent.os.Threads;
+import flip.agent.telemetry.Events;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -125,10 +127,18 @@ public final class HttpListener implements AutoCloseable {
                 RuntimeException e) { // It would end the refreshes, and leave revoked tokens valid.
             found.add(unavailable(e.toString()));
         }
-        found.stream()
-                .filter(it -> !problems.contains(it))
-                .forEach(it -> log.warn("{}", it.message()));
+        found.stream().filter(it -> !problems.contains(it)).forEach(HttpListener::publish);
         problems = List.copyOf(found);
+    }
+
+    private static void publish(Problem problem) {
+        EventCode code =
+                switch (problem.code()) {
+                    case CERTIFICATE_EXPIRED -> EventCode.CERTIFICATE_EXPIRED;
+                    case CERTIFICATE_EXPIRING -> EventCode.CERTIFICATE_EXPIRING;
+                    default -> EventCode.HTTP_UNAVAILABLE;
+                };
+        Events.of(code).publish("{}", problem.message());
     }
 
     private String loadToken(String kind, Optional<Path> configured, List<Problem> found) {

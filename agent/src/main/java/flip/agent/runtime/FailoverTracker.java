@@ -439,7 +439,8 @@ final class FailoverTracker {
             changed = true;
             paused |= plan.revision().isPaused();
             if (to.isEmpty()) {
-                obstacle = "No server could take over. Let one more server carry the system.";
+                obstacle =
+                        "No server could take over. Look for a drain or a ban, or let one more server carry the system.";
             }
         }
 

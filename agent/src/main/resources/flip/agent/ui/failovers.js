@@ -26,11 +26,14 @@ function subject(failover, status) {
   return count(failover.count, status.systems[failover.system]?.resource ?? "datum");
 }
 
-function gap({ ended_at, gap_ms, cause }) {
+function gap({ ended_at, gap_ms, cause, steps }) {
   if (!ended_at) return "not over yet";
   if (gap_ms === null) return "not known";
   // The same rule as in `flip events`.
-  return `${["server_left", "agent_failed"].includes(cause) ? "about" : "up to"} ${duration(gap_ms)}`;
+  const isReported = steps.some((it) => it.step === "acquired" && it.estimated);
+  const isAnnouncedLate = ["server_left", "agent_failed"].includes(cause);
+  const isUpperBound = cause === "server_down" || (!isAnnouncedLate && (isReported || gap_ms >= 1000));
+  return `${isUpperBound ? "up to" : "about"} ${duration(gap_ms)}`;
 }
 
 export function Failovers() {

@@ -43,13 +43,13 @@ function Totals() {
   const total = (label, part, all) => html`
     <div>
       <dt>${label}</dt>
-      <dd><b>${number(part)}</b> of ${number(all)}</dd>
+      <dd><b>${part === null ? "?" : number(part)}</b> of ${number(all)}</dd>
     </div>
   `;
   return html`
     <dl class="totals">
       ${byResource(cluster.data).map(([resource, data]) =>
-        total(`${capitalize(plural(resource))} held`, data.filter((it) => it.held.length > 0).length, data.length),
+        total(`${capitalize(plural(resource))} held`, heldCount(data), data.length),
       )}
       ${total("Servers up", up.length, cluster.servers.length)}
       ${total(`Votes, ${need} needed`, have, voters)}
@@ -94,4 +94,10 @@ function Problem({ tone, severity, code, message, remedy }) {
       <span class="problem-code">${code}</span>
     </li>
   `;
+}
+
+/** Without a quorum, this server cannot know what the others hold. */
+function heldCount(data) {
+  const missing = data.filter((it) => it.held.length === 0);
+  return missing.some((it) => it.outage?.certain === false) ? null : data.length - missing.length;
 }

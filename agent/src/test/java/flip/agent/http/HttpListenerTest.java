@@ -96,6 +96,9 @@ class HttpListenerTest {
         listener.refresh(Instant.now());
         assertThat(flip(status + file)).startsWith("0 ");
         assertThat(flip(status + old)).startsWith("3 ").contains("the token is wrong");
+        assertThat(flip(status.replace("status", "wait --healthy") + old))
+                .startsWith("3 ")
+                .doesNotContain("gave up");
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         listener.refresh(Instant.now());

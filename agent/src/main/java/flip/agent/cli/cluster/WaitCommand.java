@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "0:The conditions hold.",
             "1:There is no such datum or server.",
             "2:The time is over.",
-            "3:The time is over, and no agent answers."
+            "3:No agent answers in time, or access is denied."
         },
         footer = {"  flip wait --healthy --timeout 2m", "  flip wait --owner 10.0.0.50 web2"})
 final class WaitCommand implements Callable<Integer> {
@@ -86,7 +86,7 @@ final class WaitCommand implements Callable<Integer> {
             try {
                 state = check(question.client().status());
             } catch (CliException e) {
-                if (e.exitCode() != ExitCode.NO_AGENT) {
+                if (!e.isRetryable()) {
                     throw e;
                 }
                 state = new State(false, String.valueOf(e.getMessage()));

@@ -134,7 +134,8 @@ public final class AdminClient {
                 throw new CliException(
                         ExitCode.NO_AGENT,
                         (status < 500 ? "refused: " : "the agent could not tell its state: ")
-                                + errorMessage());
+                                + errorMessage(),
+                        status >= 500);
             }
             try {
                 String json = body();
@@ -206,7 +207,8 @@ public final class AdminClient {
             throw new CliException(
                     ExitCode.NO_AGENT,
                     "several agents are on this host; name the socket of one with -s: "
-                            + others.stream().map(Path::toString).collect(joining(", ")));
+                            + others.stream().map(Path::toString).collect(joining(", ")),
+                    false);
         }
         return others.isEmpty() ? DEFAULT_SOCKET : others.get(0);
     }
@@ -357,7 +359,9 @@ public final class AdminClient {
                         : "start it with `systemctl restart flip`, which also ends one that hangs, or"
                                 + " with `flip agent`; or name its socket with -s";
         return new CliException(
-                ExitCode.NO_AGENT, "no agent answers at " + socket + " (" + what + "): " + remedy);
+                ExitCode.NO_AGENT,
+                "no agent answers at " + socket + " (" + what + "): " + remedy,
+                !isForbidden);
     }
 
     private static Response answer(byte[] all) throws IOException {

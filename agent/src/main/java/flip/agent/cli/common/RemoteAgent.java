@@ -82,7 +82,10 @@ final class RemoteAgent {
         } catch (IOException e) {
             throw sent
                     ? AdminClient.unanswered(String.valueOf(e.getMessage()))
-                    : new CliException(ExitCode.NO_AGENT, explain(e));
+                    : new CliException(
+                            ExitCode.NO_AGENT,
+                            explain(e),
+                            !(e.getCause() instanceof GeneralSecurityException));
         }
     }
 

@@ -2,6 +2,7 @@ package flip.agent.cli.doctor;
 
 import com.google.common.base.Splitter;
 import com.google.gson.GsonBuilder;
+import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
@@ -25,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -106,6 +109,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             : Finding.warn("configuration", warning.line(), "correct the file"));
         }
         Optional<StatusReport> agent = agent(settings, findings);
+        agent.ifPresent(report -> findings.addAll(monitoring(report)));
         List<SystemSpec> systems =
                 settings.clusterSpec().systems().values().stream()
                         .filter(spec -> spec.servers().contains(settings.self()))
@@ -135,6 +139,20 @@ public final class DoctorCommand implements Callable<Integer> {
     private static boolean usesOurTools(SystemSpec spec) {
         return WatchedAddresses.isBuiltIn(spec)
                 || spec.resourceAgent().name(Verb.DOWN).contains("ip_down");
+    }
+
+    /** Only the running agent knows whether its HTTP port, certificate and syslog work. */
+    private static List<Finding> monitoring(StatusReport report) {
+        Set<ProblemCode> codes =
+                Set.of(
+                        ProblemCode.HTTP_UNAVAILABLE,
+                        ProblemCode.CERTIFICATE_EXPIRED,
+                        ProblemCode.CERTIFICATE_EXPIRING,
+                        ProblemCode.SYSLOG_UNREACHABLE);
+        return Stream.concat(report.problems().stream(), report.warnings().stream())
+                .filter(it -> codes.contains(it.code()))
+                .map(it -> Finding.warn("monitoring", it.message(), it.remedy()))
+                .toList();
     }
 
     /** The status of the agent that runs here, from any of the sockets that it may have. */
