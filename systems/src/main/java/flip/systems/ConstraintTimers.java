@@ -21,6 +21,9 @@ public final class ConstraintTimers {
     /** Longest pause between two checks, because the clock may be set. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
+    /** The same during a drain or drill: an abandoned step may keep data off their only server. */
+    private static final Duration MAX_STEP_DELAY = Duration.ofMillis(200);
+
     /** Pause between the turns of two servers, and between two tries of one. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -51,18 +54,22 @@ public final class ConstraintTimers {
                 Maps.transformEntries(
                         left(inForce, nowMillis, nowNanos),
                         (order, time) ->
-                                turn == 0 && isAbandoned(order, view)
+                                isAbandoned(order, view)
                                         ? Duration.ofNanos(-1)
                                         : time.plus(RETRY_DELAY.multipliedBy(turn)));
         ImmutableList<Constraint> expired =
                 ImmutableList.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
+        Duration maxDelay =
+                inForce.stream().anyMatch(it -> it.note().coordinator().isPresent())
+                        ? MAX_STEP_DELAY
+                        : MAX_DELAY;
         return left.values().stream()
                 .min(Duration::compareTo)
                 .map(
                         it ->
                                 it.isNegative()
                                         ? RETRY_DELAY
-                                        : Comparators.min(MAX_DELAY, it.plusMillis(1)))
+                                        : Comparators.min(maxDelay, it.plusMillis(1)))
                 .map(pause -> new Due(expired, pause));
     }
 

@@ -77,10 +77,12 @@ public record Constraint(Kind kind, String server, String system, String group, 
 
     /** Agent that runs a command of several steps. The steps end with its incarnation. */
     public record Coordinator(ServerId server, long incarnation) {
-        /** Returns the present incarnation of a server; empty unless that is up. */
+        /**
+         * Returns the present incarnation of a server; empty unless that is up, and not leaving.
+         */
         public static Optional<Coordinator> of(ServerId server, View view) {
             return view.stateOf(server)
-                    .filter(it -> view.isUp(server))
+                    .filter(it -> view.isAvailable(server))
                     .map(it -> new Coordinator(server, it.incarnation().number()));
         }
 
