@@ -211,6 +211,7 @@ public final class ConfigurationFile {
         addresses.check();
         clusterSpec.ifPresent(addresses::checkGuard);
         clusterSpec.ifPresent(it -> HealthTargets.check(file, it));
+        own.http().ifPresent(it -> it.checkPort(file, servers));
         if (problems.hasErrors()
                 || found.isEmpty()
                 || clusterSpec.isEmpty()

@@ -3,7 +3,9 @@ package flip.agent.config;
 import com.google.common.net.HostAndPort;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.IpAddress;
+import flip.membership.protocol.Server;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -66,5 +68,23 @@ public record HttpSettings(
         Optional<Path> keyFile = tls.path("key_file", folder);
         return tls.path("cert_file", folder)
                 .flatMap(cert -> keyFile.map(key -> new Tls(cert, key)));
+    }
+
+    /** Reports a port that the servers need for each other. */
+    void checkPort(JsonFields file, List<Server> servers) {
+        if (servers.stream()
+                .anyMatch(
+                        it ->
+                                it.port() == port
+                                        && (ip.inetAddress().isAnyLocalAddress()
+                                                || it.hosts().contains(ip.toString())))) {
+            file.problems()
+                    .ineffective(
+                            file.place("admin"),
+                            "admin.http has the port "
+                                    + port
+                                    + ", on which the servers talk to each other",
+                            "Take another one, such as " + DEFAULT_PORT + ".");
+        }
     }
 }

@@ -25,6 +25,7 @@ class SchemaTest {
                     "addresses.json",
                     "groups.json",
                     "guard-too-short.json",
+                    "http-port-of-cluster.json",
                     "key-twice.json",
                     "no-key-file.json",
                     "no-voter.json",
