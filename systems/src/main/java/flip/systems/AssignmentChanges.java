@@ -52,7 +52,10 @@ final class AssignmentChanges {
             }
         }
         List<Action> changes = fitnessChanges(before.view(), after);
-        if (isRevised(before, after) && !after.revision().summary().isEmpty()) {
+        // The first plan after a start has an old revision.
+        if (before.view().isFormed()
+                && isRevised(before, after)
+                && !after.revision().summary().isEmpty()) {
             changes.add(
                     0,
                     new Action.Publish(

@@ -8,6 +8,7 @@ import flip.agent.api.Failover;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.Terminal;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -130,6 +131,7 @@ final class EventsCommand implements Callable<Integer> {
             if (events.length == 0) {
                 return;
             }
+            int columns = Terminal.columns();
             List<Failover> failovers = filter.hasDatum() ? WhyCommand.failovers(client) : List.of();
             for (EventRecord event : events) {
                 lastId = event.id();
@@ -138,7 +140,10 @@ final class EventsCommand implements Callable<Integer> {
                         && filter.matches(event, failovers)) {
                     spec.commandLine()
                             .getOut()
-                            .println(json ? ApiJson.writeLine(event) : line(event));
+                            .println(
+                                    json
+                                            ? ApiJson.writeLine(event)
+                                            : Terminal.wrapped(line(event), columns));
                     printed = true;
                 }
             }

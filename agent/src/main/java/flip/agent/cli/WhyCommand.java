@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import flip.agent.api.ApiJson;
 import flip.agent.api.Failover;
 import flip.agent.api.Severity;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
@@ -62,8 +63,9 @@ final class WhyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CliException {
         List<Failover> all = failovers(client);
+        StatusReport status = client.status();
         if (!json) {
-            printPresentOutage();
+            printPresentOutage(status);
         }
         List<Failover> matching =
                 all.stream()
@@ -83,7 +85,7 @@ final class WhyCommand implements Callable<Integer> {
             out.println(ApiJson.write(last));
             return 0;
         }
-        List<String> lines = story(last);
+        List<String> lines = story(last, status.server());
         // The failback often hides the failure that the reader looks for.
         Streams.findLast(matching.stream().filter(it -> it.cause().isFailure()))
                 .filter(it -> it.id() != last.id())
@@ -97,8 +99,8 @@ final class WhyCommand implements Callable<Integer> {
     }
 
     /** An outage without a quorum is no failover yet, but it is what the reader asks about. */
-    private void printPresentOutage() throws CliException {
-        client.status().problems().stream()
+    private void printPresentOutage(StatusReport status) {
+        status.problems().stream()
                 .filter(it -> it.severity() == Severity.CRITICAL)
                 .findFirst()
                 .map(
@@ -111,7 +113,7 @@ final class WhyCommand implements Callable<Integer> {
         spec.commandLine().getOut().flush();
     }
 
-    private static List<String> story(Failover failover) {
+    private static List<String> story(Failover failover, String self) {
         List<String> lines = new ArrayList<>();
         lines.add("Failover " + failover.id() + ": " + failover.summary() + ".");
         lines.add("Result: " + failover.gapText() + ".");
@@ -128,7 +130,7 @@ final class WhyCommand implements Callable<Integer> {
                         .anyMatch(it -> it.step() == Failover.Stage.ACQUIRED && !it.estimated());
         if (failover.endedAt() == null) {
             lines.add("`flip status` tells what the data wait for.");
-        } else if (!isMeasured && !failover.to().isEmpty()) {
+        } else if (!isMeasured && !failover.to().isEmpty() && !failover.to().contains(self)) {
             lines.add(
                     "The new owner may know more: run `flip why` on " + failover.to().get(0) + ".");
         }

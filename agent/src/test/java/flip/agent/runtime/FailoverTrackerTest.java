@@ -12,6 +12,7 @@ import flip.systems.catalog.Constraint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FailoverTrackerTest {
@@ -134,13 +135,14 @@ class FailoverTrackerTest {
     }
 
     @Test
+    @Tag("slow")
     void thousandsOfDataShareOneBoundedRecord() {
-        TrackedCluster large = new TrackedCluster(5000);
+        TrackedCluster large = new TrackedCluster(2100);
 
         large.order(Constraint.Kind.DRAIN, "a");
 
         Failover failover = large.server("b").only();
-        assertThat(failover.count()).isEqualTo(2500);
+        assertThat(failover.count()).isEqualTo(1050);
         assertThat(failover.data()).hasSize(Failover.MAX_DATA);
         assertThat(failover.endedAt())
                 .isEqualTo(

@@ -88,7 +88,7 @@ final class CommandClient {
         while (!answer.operation().isEmpty()) {
             if (!json && !answer.message().equals(shown)) {
                 shown = answer.message();
-                err().println(shown);
+                err().println(Terminal.wrapped(shown, Terminal.columns()));
                 err().flush();
             }
             Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
@@ -130,13 +130,20 @@ final class CommandClient {
             if (answer.outcome().equals(CommandResponse.PREVIEW)) {
                 printPreview(answer);
             }
-            out().println(
-                            answer.message()
-                                    + (answer.undo().isEmpty()
-                                            ? ""
-                                            : ". To undo: " + answer.undo()));
+            out().println(result(answer, Terminal.columns()));
         }
         return answer.complete() ? 0 : ExitCode.UNFINISHED;
+    }
+
+    /** The command to undo gets a line of its own where it would be broken. */
+    private static String result(CommandResponse answer, int columns) {
+        if (answer.undo().isEmpty()) {
+            return Terminal.wrapped(answer.message(), columns);
+        }
+        String line = answer.message() + ". To undo: " + answer.undo();
+        return Terminal.width(line) <= columns
+                ? line
+                : Terminal.wrapped(answer.message() + ".", columns) + "\nTo undo: " + answer.undo();
     }
 
     /** Prints what would change, and what would move. */
