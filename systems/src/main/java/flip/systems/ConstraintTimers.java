@@ -50,13 +50,12 @@ public final class ConstraintTimers {
                 view.serverStates().keySet().stream()
                         .filter(it -> view.isUp(it) && it.compareTo(self) < 0)
                         .count();
-        Map<Constraint, Duration> left =
-                Maps.transformEntries(
-                        left(inForce, nowMillis, nowNanos),
-                        (order, time) ->
-                                isAbandoned(order, view)
-                                        ? Duration.ofNanos(-1)
-                                        : time.plus(RETRY_DELAY.multipliedBy(turn)));
+        Map<Constraint, Duration> left = left(inForce, nowMillis, nowNanos);
+        left.replaceAll(
+                (order, time) ->
+                        isAbandoned(order, view)
+                                ? Duration.ofNanos(-1)
+                                : time.plus(RETRY_DELAY.multipliedBy(turn)));
         ImmutableList<Constraint> expired =
                 ImmutableList.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
         Duration maxDelay =

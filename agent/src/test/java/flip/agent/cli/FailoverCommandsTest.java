@@ -8,7 +8,9 @@ import flip.agent.api.Failover;
 import flip.agent.api.Failover.Cause;
 import flip.agent.api.Failover.Stage;
 import flip.agent.api.FakeAgent;
+import flip.agent.api.Reports;
 import flip.agent.api.Severity;
+import flip.agent.api.StatusReport;
 import flip.agent.http.AdminBindException;
 import flip.agent.http.AdminServer;
 import java.io.PrintWriter;
@@ -29,6 +31,11 @@ class FailoverCommandsTest {
     @TempDir private Path folder;
 
     private static final class History implements FakeAgent {
+        @Override
+        public StatusReport status() {
+            return Reports.of(StatusReport.Health.HEALTHY);
+        }
+
         @Override
         public List<Failover> failovers() {
             return List.of(
@@ -105,8 +112,9 @@ class FailoverCommandsTest {
         "events --datum 10.0.0.2, moved",
         "events --datum 10.0.0.20, no event matches",
         "events --server a --system ip, moved",
-        "events --server c, no event matches",
-        "events --system db, no event matches",
+        "events --server flip2, no event matches",
+        "events --server c, there is no server c",
+        "events --system db, there is no system db",
         "events --until 2026-12-25T03:00:01Z, no event matches",
         "events --until 2026-12-25T03:00:01Z --details, vote yes",
         "events --since 1h --until 2h, swap them",
