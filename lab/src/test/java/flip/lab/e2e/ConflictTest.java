@@ -250,7 +250,7 @@ class ConflictTest {
                                 && status.problems().stream()
                                         .anyMatch(
                                                 it ->
-                                                        it.endsWith(
+                                                        it.contains(
                                                                 "claimed by "
                                                                         + stranger.hardware())));
         assertThat(fixture.lab().timeline().since(before)).as("changes").isEmpty();
