@@ -96,6 +96,8 @@ sub hear {
     $finish->();
     # `clock` is no sign of life: an agent whose core hangs may still ask for it.
     $self->listen_on if defined $self->{will_at} && grep { !/^\d+ clock$/ } @lines;
+    # `down` proves that the core lives. On a busy host, its `nowill` may come later than the silence allows.
+    $self->{will_at} = undef if grep { /^\d+ down / } @lines;
 }
 
 # The verb and the request in a line. Nothing for an unknown line.

@@ -158,7 +158,7 @@ class LastWillTest {
                                 "my $new = \\&Flip::Driver::new;",
                                 "*Flip::Driver::new = sub {",
                                 "    my $self = $new->(@_);",
-                                "    $self->{silence} = 60_000;",
+                                "    $self->{silence} = 1500;",
                                 "    return $self;",
                                 "};"));
         assertThat(driver.next()).startsWith("hello 1 will ");
@@ -169,6 +169,9 @@ class LastWillTest {
         assertThat(fixture.addresses()).isEmpty();
 
         assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
+        assertThat(nextWill(Duration.ofSeconds(2)))
+                .as("after the answer of a busy agent")
+                .isEmpty();
         assertThat(driver.ask("nowill")).isEqualTo("ok");
         unused = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
