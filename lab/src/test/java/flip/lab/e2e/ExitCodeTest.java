@@ -63,8 +63,8 @@ class ExitCodeTest {
 
     /**
      * The lie is on the disk of an arbiter. That one is not mature yet, so it does not ask to be up
-     * meanwhile. So flip1 asks about flip, which is gone, and reads the lie in the answer. Both
-     * agree to the next view all the same.
+     * meanwhile. Whichever of the two first asks about flip, which is gone, reads the other view in
+     * the answer. Both agree to the next view all the same.
      */
     @Test
     void aServerThatIsToldOfAnotherViewOfAnEpochSaysSoAndGoesOn() throws IOException {
@@ -81,7 +81,7 @@ class ExitCodeTest {
         fixture.bootAndStart("flip2");
 
         Daemon agent = fixture.agents().agent("flip1");
-        assertThat(agent.awaitLine(LogPatterns.CONTRADICTED, TIMEOUT)).as("it says so").isTrue();
+        fixture.awaitLogLine(LogPatterns.CONTRADICTED, "flip1", "flip2");
         fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, "flip1"));
         fixture.bootAndStart("flip");
         fixture.awaitTable(ALL_UP);
