@@ -159,6 +159,11 @@ public final class NodeLoop implements World {
 
                     refreshClusterSpec(); // A view may have been agreed before a restart.
                     dispatch(new Event.Ticked());
+                    // The time until this first step was the start of the agent, and no pause.
+                    untold.removeIf(
+                            it ->
+                                    it instanceof Notice.Told told
+                                            && told.code() == Notice.Code.PROCESS_PAUSED);
                     nodeServices.drivers().setListener(this::submit);
                 });
     }
