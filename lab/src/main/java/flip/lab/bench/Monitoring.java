@@ -20,6 +20,7 @@ public final class Monitoring {
             """
             `bin/bench monitoring` crashes the owner, with and without load on the agent of its successor.
             The load is %d scrapes a second and %d event streams, half of them never read.
+            The crash comes at a random moment between two heartbeats. That alone spreads the times over a second.
             Each crash is the first fault of a cluster that has stood for %d s. Memory is that of the successor's agent alone."""
                     .formatted(
                             MonitoringLoad.SCRAPES_PER_SECOND,
