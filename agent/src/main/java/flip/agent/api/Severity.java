@@ -1,23 +1,16 @@
 package flip.agent.api;
 
-import com.google.gson.annotations.SerializedName;
+import com.google.gson.annotations.JsonAdapter;
 
 /** Severity of an event or a problem, the worst first (RFC 5424, section 6.2.1). */
+@JsonAdapter(LowerCaseEnums.class)
 public enum Severity {
-    @SerializedName("emergency")
     EMERGENCY,
-    @SerializedName("alert")
     ALERT,
-    @SerializedName("critical")
     CRITICAL,
-    @SerializedName("error")
     ERROR,
-    @SerializedName("warning")
     WARNING,
-    @SerializedName("notice")
     NOTICE,
-    @SerializedName("info")
     INFO,
-    @SerializedName("debug")
     DEBUG
 }
