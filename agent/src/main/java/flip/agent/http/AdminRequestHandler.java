@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpChunkedInput;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
@@ -118,7 +119,12 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
             send(context, EventStream.EMPTY, false);
         } else if (connections.hasRoomForStream()) {
             hold(context);
-            new EventStream(service, context.channel(), events.afterId())
+            HttpHeaders headers = request.headers();
+            new EventStream(
+                            service,
+                            context.channel(),
+                            events.afterId(),
+                            () -> router.mayRead(context.channel(), headers))
                     .start(request.protocolVersion());
         } else {
             send(

@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Sends events to one client, as server-sent events.
@@ -45,11 +46,17 @@ final class EventStream extends ChannelInboundHandlerAdapter {
 
     private final AdminService service;
     private final Channel channel;
+    private final BooleanSupplier isAuthorized;
     private final AtomicLong lastId;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private boolean isStalled;
 
-    EventStream(AdminService service, Channel channel, Optional<Long> afterId) {
+    EventStream(
+            AdminService service,
+            Channel channel,
+            Optional<Long> afterId,
+            BooleanSupplier isAuthorized) {
+        this.isAuthorized = isAuthorized;
         this.service = service;
         this.channel = channel;
         this.lastId = new AtomicLong(afterId.orElse(NO_EVENT_YET));
@@ -99,6 +106,10 @@ final class EventStream extends ChannelInboundHandlerAdapter {
 
     private void sendEvents() {
         isScheduled.set(false);
+        if (channel.isActive() && !isAuthorized.getAsBoolean()) {
+            Connections.abort(channel); // Its token was revoked.
+            return;
+        }
         if (lastId.get() == NO_EVENT_YET || !channel.isWritable()) {
             return;
         }

@@ -6,6 +6,7 @@ import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandException;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,14 @@ final class Router {
         } catch (RuntimeException e) {
             return failure(e);
         }
+    }
+
+    /** Checks an accepted request again, against the present tokens. */
+    boolean mayRead(Channel channel, HttpHeaders headers) {
+        return authenticator
+                .authenticate(channel, headers, Permission.PUBLIC)
+                .permission()
+                .includes(Permission.READ);
     }
 
     private Reply dispatch(Channel channel, FullHttpRequest request) {

@@ -56,6 +56,27 @@ class ConnectionsTest {
     }
 
     @Test
+    void aRevokedTokenGetsNoMoreEvents() {
+        List<Tokens> valid = new ArrayList<>(List.of(new Tokens("", "secret")));
+        FakeConnection client =
+                new FakeConnection(
+                        Connections.ofTcp(journal, () -> valid.get(0), true), "192.0.2.1");
+        client.send(
+                "GET /v1/events HTTP/1.1\r\nAuthorization: Bearer secret\r\n"
+                        + ACCEPT
+                        + "\r\n\r\n");
+        journal.publish(1);
+        client.pass(EventStream.BATCH_DELAY);
+        assertThat(client.isOpen()).isTrue();
+
+        valid.set(0, Tokens.NONE);
+        journal.publish(1);
+        client.pass(EventStream.BATCH_DELAY);
+
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
     void singleBytesDoNotKeepAConnectionOpen() {
         FakeConnection slow = connect();
         FakeConnection busy = connect();
