@@ -30,7 +30,11 @@ final class StatusReader {
     /** Time for which callers share the report of one snapshot. It also has what the agent adds. */
     private static final Duration CACHE_TTL = Duration.ofMillis(100);
 
-    private record Cached(long snapshotNanos, long builtNanos, StatusReport report) {}
+    private record Cached(
+            long snapshotNanos,
+            long builtNanos,
+            List<Problem> agentProblems,
+            StatusReport report) {}
 
     private final long startedNanos = System.nanoTime();
     private final List<Supplier<List<Problem>>> problemSources = new ArrayList<>();
@@ -38,32 +42,38 @@ final class StatusReader {
 
     synchronized void addProblemSource(Supplier<List<Problem>> source) {
         problemSources.add(source);
-        cached = null;
     }
 
     synchronized StatusReport read(RunningNode node, Supplier<Map<String, DriverStatus>> drivers) {
         NodeSnapshot snapshot = node.snapshot();
         // Before the report is built, or a slow reader would look like a stalled node.
         Duration age = snapshot.age();
+        // Never from the cache: the status after a reload must show what that has found.
+        List<Problem> agentProblems =
+                problemSources.stream().flatMap(source -> source.get().stream()).toList();
         Cached last = cached;
         if (last == null
+                || !last.agentProblems().equals(agentProblems)
                 || last.snapshotNanos() != snapshot.nanos()
                 || System.nanoTime() - last.builtNanos() > CACHE_TTL.toNanos()) {
-            StatusReport report = build(node, snapshot, drivers.get());
-            last = new Cached(snapshot.nanos(), System.nanoTime(), report);
+            StatusReport report = build(node, snapshot, drivers.get(), agentProblems);
+            last = new Cached(snapshot.nanos(), System.nanoTime(), agentProblems, report);
             cached = last;
         }
         return last.report().aged(age, snapshot.maxAge(), node.node().remainingLease());
     }
 
     private StatusReport build(
-            RunningNode node, NodeSnapshot snapshot, Map<String, DriverStatus> states) {
+            RunningNode node,
+            NodeSnapshot snapshot,
+            Map<String, DriverStatus> states,
+            List<Problem> agentProblems) {
         NodeStatus status = snapshot.status().get();
         ClusterSpec spec = snapshot.clusterSpec();
         Map<String, DriverReport> drivers =
                 ImmutableMap.copyOf(Maps.transformValues(states, StatusReader::toReport));
         List<Problem> problems = new ArrayList<>(node.hostProblems());
-        problemSources.forEach(source -> problems.addAll(source.get()));
+        problems.addAll(agentProblems);
         NodeStatus.ServerStatus self = status.servers().get(status.self());
         if (self != null
                 && self.problems().contains(Header.Problem.OTHER_FILE)
