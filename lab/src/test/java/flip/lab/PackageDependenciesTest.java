@@ -28,7 +28,9 @@ class PackageDependenciesTest {
             membership          -> membership.protocol membership.wire
             systems.catalog     -> membership.protocol membership.wire
             systems.placement   -> membership.protocol membership.wire systems.catalog
+            systems.election    -> membership.protocol membership.wire
             systems             -> membership.protocol membership systems.catalog systems.placement
+            systems             -> systems.election
             """;
 
     /** Each may also use the core and {@code os}. The root package may use them all. */

@@ -446,6 +446,11 @@ public final class Membership {
         return local.leaseUntil();
     }
 
+    /** Returns whether this server reached a quorum of the voters at the last event. */
+    public boolean reachesQuorum() {
+        return pauseDetector.reachesQuorum();
+    }
+
     /** Returns whether a quorum may have agreed that this incarnation is down. */
     public boolean isProposedDown() {
         return self.proposedDowns().has(self.id(), local.incarnation());

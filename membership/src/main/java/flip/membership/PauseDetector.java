@@ -55,4 +55,9 @@ final class PauseDetector {
             aloneSince = now; // The wait for a first view is no partition.
         }
     }
+
+    /** Returns whether this server reached a quorum at the last event. */
+    boolean reachesQuorum() {
+        return reachesQuorum;
+    }
 }

@@ -1,5 +1,7 @@
 package flip.systems;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -21,6 +23,7 @@ import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
+import flip.systems.election.NodeState;
 import flip.systems.placement.Plan;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -372,6 +375,21 @@ public final class Node {
     /** End of this server's lease. */
     public Moment leaseUntil() {
         return membership.leaseUntil();
+    }
+
+    /** State of this node for elections. The caller has passed on any jump of the clock before. */
+    public NodeState electionState(Moment now) {
+        if (ended || nodeExit.isPresent()) {
+            return NodeState.NONE;
+        }
+        return new NodeState(
+                membership.knownView(),
+                membership.incarnation(),
+                leaseUntil().isAfter(now) && !membership.isProposedDown(),
+                membership.reachesQuorum(),
+                leaving || plan().isDrained(),
+                plan().serverCount(),
+                ImmutableSet.of());
     }
 
     /** Moment at which {@link Event.Ticked} is due. */

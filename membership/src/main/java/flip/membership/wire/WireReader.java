@@ -30,7 +30,7 @@ public final class WireReader {
      *
      * @param highest highest number that is accepted
      */
-    WireReader(byte[] bytes, long highest) {
+    public WireReader(byte[] bytes, long highest) {
         this(bytes, 0, bytes.length, highest);
     }
 
@@ -57,7 +57,7 @@ public final class WireReader {
     }
 
     /** Makes the exception for an error at the next byte. */
-    WireException refusal(String sentence) {
+    public WireException refusal(String sentence) {
         return refusal(at, sentence);
     }
 
@@ -65,13 +65,13 @@ public final class WireReader {
         return new WireException(sentence + ", at byte " + place);
     }
 
-    int octet(String what) throws WireException {
+    public int octet(String what) throws WireException {
         need(1, what);
         return bytes[at++] & 0xff;
     }
 
     /** Reads a byte from 0 to {@code most}. */
-    int choice(int most, String what) throws WireException {
+    public int choice(int most, String what) throws WireException {
         int value = octet(what);
         if (value > most) {
             throw refusal(at - 1, what + " must be 0 to " + most + ", not " + value);
@@ -79,11 +79,11 @@ public final class WireReader {
         return value;
     }
 
-    boolean flag(String what) throws WireException {
+    public boolean flag(String what) throws WireException {
         return choice(1, what) == 1;
     }
 
-    long fixed(String what) throws WireException {
+    public long fixed(String what) throws WireException {
         need(8, what);
         long value = 0;
         for (int octet = 0; octet < 8; octet++) {
@@ -93,7 +93,7 @@ public final class WireReader {
     }
 
     /** Reads a number from 0 to the highest that is accepted. */
-    long number(String what) throws WireException {
+    public long number(String what) throws WireException {
         int start = at;
         long value = bits(what);
         if (value < 0 || value > highest) {
@@ -124,7 +124,7 @@ public final class WireReader {
     }
 
     /** Reads a number as {@link #number} does, or -1. */
-    long signed(String what) throws WireException {
+    public long signed(String what) throws WireException {
         int start = at;
         long bits = bits(what);
         long value = (bits >>> 1) ^ -(bits & 1);
@@ -148,7 +148,7 @@ public final class WireReader {
      *
      * @param each fewest bytes of one element
      */
-    int count(int most, int each, String what) throws WireException {
+    public int count(int most, int each, String what) throws WireException {
         int start = at;
         long value = bits("the number of " + what);
         if (value < 0 || value > most) {
@@ -164,12 +164,12 @@ public final class WireReader {
         return value.isEmpty() ? value : asId(start, value).value();
     }
 
-    ServerId id(String what) throws WireException {
+    public ServerId id(String what) throws WireException {
         int start = at;
         return asId(start, text(what, ServerId.MAX_BYTES));
     }
 
-    String text(String what, int longest) throws WireException {
+    public String text(String what, int longest) throws WireException {
         int start = at;
         long length = bits(what);
         if (length < 0 || length > longest) {

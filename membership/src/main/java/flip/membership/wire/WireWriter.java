@@ -15,7 +15,7 @@ public final class WireWriter {
     private byte[] bytes = new byte[256];
     private int size;
 
-    byte[] toBytes() {
+    public byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
 
@@ -23,17 +23,17 @@ public final class WireWriter {
         return StableHash.of(bytes, size);
     }
 
-    void octet(int value) {
+    public void octet(int value) {
         room(1);
         bytes[size++] = (byte) value;
     }
 
-    void flag(boolean value) {
+    public void flag(boolean value) {
         octet(value ? 1 : 0);
     }
 
     /** Writes eight bytes, for numbers that are random or start at a random one. */
-    void fixed(long value) {
+    public void fixed(long value) {
         room(8);
         for (int shift = 56; shift >= 0; shift -= 8) {
             bytes[size++] = (byte) (value >>> shift);
@@ -43,7 +43,7 @@ public final class WireWriter {
     /**
      * Writes one byte for each seven bits, the lowest first, for numbers that are usually small.
      */
-    void number(long value) {
+    public void number(long value) {
         room(WireReader.MAX_NUMBER_LENGTH);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
@@ -54,7 +54,7 @@ public final class WireWriter {
     }
 
     /** Writes a number so that -1 is as short as other small numbers. */
-    void signed(long value) {
+    public void signed(long value) {
         number((value << 1) ^ (value >> 63));
     }
 
@@ -75,7 +75,7 @@ public final class WireWriter {
     }
 
     /** Writes the number of elements that follow. */
-    void count(int value, int most, String what) {
+    public void count(int value, int most, String what) {
         if (value < 0 || value > most) {
             throw new IllegalArgumentException(
                     "a message has at most " + most + " " + what + ", not " + value);
@@ -83,12 +83,12 @@ public final class WireWriter {
         number(value);
     }
 
-    void id(ServerId id) {
+    public void id(ServerId id) {
         text(id.value(), ServerId.MAX_BYTES);
     }
 
     /** Writes the length of a text, and the text. */
-    void text(String value, int longest) {
+    public void text(String value, int longest) {
         int length = Utf8.encodedLength(value); // Refuses a text that is no Unicode.
         if (length > longest) {
             throw new IllegalArgumentException(

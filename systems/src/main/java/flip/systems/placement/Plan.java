@@ -9,6 +9,7 @@ import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
@@ -33,6 +34,7 @@ public final class Plan {
 
     private final ImmutableList<PlacedGroup> ours;
     private final ImmutableSet<ResourceAgent> resourceAgents;
+    private final boolean drained;
 
     /**
      * Makes the plan of a view, as this server sees it. The cluster spec must be that of the view's
@@ -44,6 +46,12 @@ public final class Plan {
         serverCount = clusterSpec.configuration().roster().servers().size();
         systems = clusterSpec.systems();
         revision = clusterSpec.revision();
+        drained =
+                revision.constraints().stream()
+                        .anyMatch(
+                                it ->
+                                        it.kind() == Constraint.Kind.DRAIN
+                                                && it.server().equals(self.value()));
         String text = clusterSpec.configuration().text();
         ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all =
                 ImmutableSortedMap.naturalOrder();
@@ -93,6 +101,11 @@ public final class Plan {
 
     public Revision revision() {
         return revision;
+    }
+
+    /** Returns whether this server is drained. */
+    public boolean isDrained() {
+        return drained;
     }
 
     public long epoch() {

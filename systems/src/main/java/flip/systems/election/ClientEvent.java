@@ -1,0 +1,51 @@
+package flip.systems.election;
+
+import java.util.Optional;
+
+/** Line that a program receives. */
+public sealed interface ClientEvent {
+    /** The candidate has the lock. It leads while its connection also has a permit. */
+    record Selected(long ref, long token) implements ClientEvent {}
+
+    /** The path has this leader, or none. Such events may lag, and skip a leader. */
+    record Changed(long ref, Optional<Leader> leader) implements ClientEvent {}
+
+    /** The last event of a ref. */
+    record Left(long ref) implements ClientEvent {}
+
+    /** Permit for {@link ElectionLimits#PERMIT} from the moment at which that ping was sent. */
+    record Permit(long n) implements ClientEvent {}
+
+    /** That ping gets no permit. An earlier permit stays valid. */
+    record Wait(long n, WaitReason reason) implements ClientEvent {}
+
+    /**
+     * A request has changed nothing.
+     *
+     * @param bound the upper bound that applies; for a stale ref the last one; otherwise 0
+     */
+    record Refused(long ref, Refusal refusal, long bound) implements ClientEvent {}
+
+    /** Why a server elects nobody. */
+    enum WaitReason {
+        /** The server reaches too few voters, or no cluster is formed. */
+        NO_QUORUM,
+        /** The server reaches a quorum, but is not up yet, or has no lease. */
+        NOT_UP,
+        /** The server is drained, or its agent stops. */
+        DRAINED
+    }
+
+    /** Why a request is refused. */
+    enum Refusal {
+        BAD_PATH,
+        BAD_ID,
+        BAD_VALUE,
+        BAD_TTL,
+        /** The ref is not above all earlier ones of the connection. */
+        STALE_REF,
+        UNKNOWN_REF,
+        /** The server has its share of candidates and watchers. A later try may succeed. */
+        TOO_MANY_REFS
+    }
+}

@@ -1,0 +1,56 @@
+package flip.systems.election;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Utf8;
+import java.time.Duration;
+
+/** Times and bounds of elections (docs/reference/elections.md). */
+public final class ElectionLimits {
+    /** Time for which a permit is valid, from the moment at which the client sent its ping. */
+    public static final Duration PERMIT = Duration.ofSeconds(1);
+
+    /**
+     * Time after which a permit is surely over. The margin covers clock drift, and the kill of a
+     * command.
+     */
+    public static final Duration LOCK_DELAY = PERMIT.plusMillis(250);
+
+    public static final Duration MIN_TTL = Duration.ofSeconds(2);
+    public static final Duration MAX_TTL = Duration.ofHours(1);
+    public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+
+    public static final int MAX_PATH_LENGTH = 128;
+    public static final int MAX_ID_BYTES = 64;
+    public static final int MAX_VALUE_BYTES = 512;
+
+    /**
+     * A token is an epoch times this, plus a count. After a recovery, epochs are as high as the
+     * time in milliseconds. So a larger factor would not fit 63 bits.
+     */
+    public static final long TOKENS_PER_EPOCH = 1_000_000;
+
+    private static final int MAX_REFS_PER_SERVER = 1_000;
+
+    /** Bounds the memory of the coordinator. */
+    private static final int MAX_REFS_PER_CLUSTER = 16_000;
+
+    private ElectionLimits() {}
+
+    /** Most candidates and watchers on one of so many servers. */
+    public static int maxRefs(int servers) {
+        return Math.min(MAX_REFS_PER_SERVER, MAX_REFS_PER_CLUSTER / servers);
+    }
+
+    /** Returns whether the text has 1 to {@link #MAX_PATH_LENGTH} visible ASCII characters. */
+    public static boolean isPath(String text) {
+        return !text.isEmpty()
+                && text.length() <= MAX_PATH_LENGTH
+                && CharMatcher.inRange('!', '~').matchesAllOf(text);
+    }
+
+    /** Returns whether the text is well-formed Unicode of at most so many bytes in UTF-8. */
+    static boolean fits(String text, int maxBytes) {
+        return text.codePoints().noneMatch(it -> Character.getType(it) == Character.SURROGATE)
+                && Utf8.encodedLength(text) <= maxBytes;
+    }
+}

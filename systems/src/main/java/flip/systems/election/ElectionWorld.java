@@ -1,0 +1,40 @@
+package flip.systems.election;
+
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.ServerId;
+
+/**
+ * Operations that an {@link Elector} calls. The agent and the simulator carry them out. None may
+ * block, or call the elector.
+ */
+public interface ElectionWorld {
+    /** Sends a packet to a server, which may be a relay. The packet may be lost. */
+    void send(ServerId to, Packet packet);
+
+    /** Writes a line to a program. */
+    void reply(long connection, ClientEvent event);
+
+    /** Closes a connection. */
+    void close(long connection, EndReason reason);
+
+    /**
+     * Asks the node for its state. Exactly one {@link ElectionEvent.NodeAnswered} must follow, also
+     * if the node has ended.
+     */
+    void askNode();
+
+    /**
+     * Asks for any new view, because the tokens of this epoch run out. The call is repeated if none
+     * comes.
+     */
+    void requestView();
+
+    /** Tells the node which of its followed paths have their leader on this server. */
+    void followedLocksChanged(ImmutableSortedSet<String> paths);
+
+    /** Reports that a candidate of this server has got a lock. */
+    void elected(String path, Leader leader);
+
+    /** Reports the end of a leader on this server. */
+    void deposed(String path, Leader leader, EndReason reason);
+}

@@ -1,0 +1,196 @@
+package flip.systems.election;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The elections of one server, as a state machine: takes events, and calls the {@link
+ * ElectionWorld}. Not thread-safe.
+ *
+ * <p>A program leads while it has two things. The <em>lock</em> of its path comes from the {@link
+ * Coordinator}, and is kept in {@link LocalLocks}. A <em>permit</em> comes from {@link Sessions},
+ * lasts one second, and needs the lease of this server. So a server that is voted down has no
+ * leader a second later. The coordinator of the next {@link Term} waits for that, and asks all
+ * other servers for their locks.
+ *
+ * <p>Elections only read the node's state, so no failover waits for them (E4).
+ * docs/internals/elections.md has the invariants E1 to E4.
+ */
+public final class Elector {
+    /**
+     * Time from a new term to the report. The failover of addresses goes first, and the coordinator
+     * learns of the view meanwhile.
+     */
+    private static final Duration REPORT_DELAY = Duration.ofMillis(200);
+
+    private final ServerId self;
+    private final ElectionWorld world;
+    private final long maxGrantsPerEpoch;
+    private final Transport transport;
+    private final LocalLocks locks;
+    private final Sessions sessions;
+
+    private NodeState node = NodeState.NONE;
+    private Term term = Term.NONE;
+    private Moment reportAt = Moment.FOREVER;
+    private Optional<OwnCoordinator> own = Optional.empty();
+    private ImmutableSortedSet<String> followedLocks = ImmutableSortedSet.of();
+
+    /** The coordinator on this server, with the channels to and from it, which need no network. */
+    private record OwnCoordinator(Coordinator coordinator, Channel inbound, Channel outbound) {}
+
+    public Elector(ServerId self, ElectionWorld world) {
+        this(self, world, ElectionLimits.TOKENS_PER_EPOCH - 1);
+    }
+
+    /** Makes an elector whose tokens run out sooner, for tests. */
+    public Elector(ServerId self, ElectionWorld world, long maxGrantsPerEpoch) {
+        this.self = self;
+        this.world = world;
+        this.maxGrantsPerEpoch = maxGrantsPerEpoch;
+        transport = new Transport(self, world);
+        locks = new LocalLocks(self, world);
+        sessions = new Sessions(locks, world);
+    }
+
+    /** Takes one event. The moment is read from a monotonic clock, after the event has come. */
+    public void step(Moment now, ElectionEvent event) {
+        handle(now, event);
+        locks.freeOrphans(now);
+        own.ifPresent(it -> coordinate(now, it));
+        transport.flush(now);
+        publishFollowedLocks();
+    }
+
+    private void handle(Moment now, ElectionEvent event) {
+        if (event instanceof ElectionEvent.Requested line) {
+            sessions.requested(now, line.connection(), line.request(), maxRefs());
+        } else if (event instanceof ElectionEvent.NodeAnswered answer) {
+            nodeChanged(now, answer.state());
+            sessions.nodeAnswered(now, node);
+        } else if (event instanceof ElectionEvent.NodeChanged change) {
+            nodeChanged(now, change.state());
+        } else if (event instanceof ElectionEvent.Received received) {
+            receive(now, received.packet());
+        } else if (event instanceof ElectionEvent.Connected connected) {
+            sessions.connected(connected.connection());
+        } else if (event instanceof ElectionEvent.Disconnected gone) {
+            sessions.remove(now, gone.connection(), EndReason.DISCONNECTED);
+        } else {
+            tick(now);
+        }
+    }
+
+    private void nodeChanged(Moment now, NodeState next) {
+        NodeState former = node;
+        node = next;
+        boolean sameIncarnation = next.incarnation().equals(former.incarnation());
+        if (!sameIncarnation || !next.view().equals(former.view())) {
+            Term nextTerm = next.isUp(self) ? Term.of(next.view()) : Term.NONE;
+            if (!nextTerm.equals(term)) {
+                startTerm(now, nextTerm);
+            }
+        }
+        locks.setEligible(now, next.waitReason().isEmpty());
+        if (former.isUp(self) && !(sameIncarnation && next.isUp(self))) {
+            // E1: a later incarnation must give no permit for a lock of this one.
+            sessions.closeIf(now, connection -> true, EndReason.NOT_UP);
+            locks.dropOrphans();
+        } else if (next.drained() && !former.drained()) {
+            sessions.closeIf(now, locks::leads, EndReason.DRAINED);
+        }
+    }
+
+    private void startTerm(Moment now, Term next) {
+        term = next;
+        transport.startTerm(next);
+        locks.endTerm();
+        reportAt = next.coordinator().isPresent() ? now.plus(REPORT_DELAY) : Moment.FOREVER;
+        own = next.coordinator().filter(self::equals).map(it -> newCoordinator(now));
+    }
+
+    private OwnCoordinator newCoordinator(Moment now) {
+        Channel outbound = new Channel(term, self, self);
+        Function<ServerId, Channel> channels =
+                server -> server.equals(self) ? outbound : transport.channel(server);
+        return new OwnCoordinator(
+                new Coordinator(now, term, channels, world, maxGrantsPerEpoch),
+                new Channel(term, self, self),
+                outbound);
+    }
+
+    private void receive(Moment now, Packet packet) {
+        for (Update update : transport.receive(now, packet)) {
+            if (own.isPresent()) {
+                own.get().coordinator().receive(now, packet.from(), update);
+            } else {
+                locks.receive(update);
+            }
+        }
+    }
+
+    private void tick(Moment now) {
+        sessions.expire(now);
+        if (!reportAt.isAfter(now)) {
+            reportAt = Moment.FOREVER;
+            locks.report(
+                    now,
+                    own.map(OwnCoordinator::inbound)
+                            .orElseGet(() -> transport.channel(term.coordinator().orElseThrow())));
+        }
+    }
+
+    private void coordinate(Moment now, OwnCoordinator local) {
+        do {
+            local.inbound().drain(update -> local.coordinator().receive(now, self, update));
+            local.coordinator().advance(now, node.view().epoch());
+            local.outbound().drain(locks::receive);
+        } while (!local.inbound().isEmpty());
+    }
+
+    private void publishFollowedLocks() {
+        if (node.followedPaths().isEmpty() && followedLocks.isEmpty()) {
+            return;
+        }
+        Set<String> held = Sets.filter(node.followedPaths(), locks::hasLeader);
+        if (!followedLocks.equals(held)) {
+            followedLocks = ImmutableSortedSet.copyOf(held);
+            world.followedLocksChanged(followedLocks);
+        }
+    }
+
+    private int maxRefs() {
+        return ElectionLimits.maxRefs(node.serverCount());
+    }
+
+    /**
+     * Moment at which {@link ElectionEvent.Ticked} is due; {@link Moment#FOREVER} if there is none.
+     */
+    public Moment wakeAt() {
+        Moment wake = Moment.earlier(reportAt, transport.wakeAt());
+        wake = Moment.earlier(wake, Moment.earlier(sessions.wakeAt(), locks.wakeAt()));
+        return own.isPresent() ? Moment.earlier(wake, own.get().coordinator().wakeAt()) : wake;
+    }
+
+    /** Copies the state for operators. That takes longer with more paths. */
+    public ElectionStatus status(Moment now) {
+        Map<ServerId, Duration> awaited = new TreeMap<>(transport.unacknowledged(now));
+        own.ifPresent(it -> awaited.putAll(it.coordinator().unreported(now)));
+        return new ElectionStatus(
+                term.coordinator(),
+                ImmutableSortedMap.copyOf(awaited),
+                node.waitReason(),
+                sessions.size(),
+                maxRefs(),
+                locks.status());
+    }
+}

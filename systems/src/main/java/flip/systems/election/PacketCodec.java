@@ -1,0 +1,151 @@
+package flip.systems.election;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.wire.WireException;
+import flip.membership.wire.WireReader;
+import flip.membership.wire.WireWriter;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Turns packets into bytes, and back. The agent seals them. */
+public final class PacketCodec {
+    /**
+     * Room for the updates of one packet. With the longest header and the seal, they fit one
+     * datagram.
+     */
+    static final int MAX_UPDATE_BYTES = 920;
+
+    /**
+     * First byte of each packet. It is far from the versions of the membership's messages, which
+     * use the same port.
+     */
+    private static final int VERSION = 0xE1;
+
+    private static final int CLAIM = 0;
+    private static final int WITHDRAW = 1;
+    private static final int REPORTED = 2;
+    private static final int GRANT = 3;
+    private static final int ANNOUNCE = 4;
+
+    private PacketCodec() {}
+
+    /** Returns whether a payload is meant for elections, by its first byte. */
+    public static boolean isPacket(byte[] payload) {
+        return payload.length > 0 && Byte.toUnsignedInt(payload[0]) == VERSION;
+    }
+
+    public static byte[] encode(Packet packet) {
+        WireWriter out = new WireWriter();
+        out.octet(VERSION);
+        out.fixed(packet.term());
+        out.id(packet.from());
+        out.id(packet.to());
+        out.flag(packet.relay().isPresent());
+        packet.relay().ifPresent(out::id);
+        out.number(packet.ack());
+        out.number(packet.sequence());
+        out.count(packet.updates().size(), MAX_UPDATE_BYTES, "updates");
+        packet.updates().forEach(update -> write(out, update));
+        return out.toBytes();
+    }
+
+    /**
+     * Decodes a packet. What follows the known fields is skipped.
+     *
+     * @throws WireException when the bytes are no packet
+     */
+    public static Packet decode(byte[] bytes) throws WireException {
+        WireReader in = new WireReader(bytes, Long.MAX_VALUE);
+        if (in.octet("the version") != VERSION) {
+            throw in.refusal("the version of an election packet must be " + VERSION);
+        }
+        long term = in.fixed("the term");
+        ServerId from = in.id("the sender");
+        ServerId to = in.id("the receiver");
+        Optional<ServerId> relay =
+                in.flag("the flag of the relay")
+                        ? Optional.of(in.id("the relay"))
+                        : Optional.empty();
+        long ack = in.number("the acknowledgement");
+        long sequence = in.number("the sequence number");
+        ImmutableList.Builder<Update> updates = ImmutableList.builder();
+        for (int left = in.count(MAX_UPDATE_BYTES, 2, "updates"); left > 0; left--) {
+            updates.add(readUpdate(in));
+        }
+        return new Packet(term, from, to, relay, ack, sequence, updates.build());
+    }
+
+    static int sizeOf(Update update) {
+        WireWriter out = new WireWriter();
+        write(out, update);
+        return out.toBytes().length;
+    }
+
+    private static void write(WireWriter out, Update update) {
+        out.text(update.path(), ElectionLimits.MAX_PATH_LENGTH);
+        if (update instanceof Update.Claim claim) {
+            out.octet(CLAIM);
+            out.number(claim.ticket());
+            out.number(claim.token());
+            out.number(claim.waited().toMillis());
+            out.signed(claim.knownToken());
+        } else if (update instanceof Update.Grant grant) {
+            out.octet(GRANT);
+            out.number(grant.ticket());
+            out.number(grant.token());
+        } else if (update instanceof Update.Announce announce) {
+            out.octet(ANNOUNCE);
+            out.number(Leader.tokenOf(announce.leader()));
+            announce.leader().ifPresent(leader -> writeLeader(out, leader));
+        } else {
+            out.octet(update instanceof Update.Withdraw ? WITHDRAW : REPORTED);
+        }
+    }
+
+    private static void writeLeader(WireWriter out, Leader leader) {
+        out.text(leader.id(), ElectionLimits.MAX_ID_BYTES);
+        out.text(leader.value(), ElectionLimits.MAX_VALUE_BYTES);
+        out.id(leader.server());
+    }
+
+    private static Update readUpdate(WireReader in) throws WireException {
+        String path = in.text("the path", ElectionLimits.MAX_PATH_LENGTH);
+        return switch (in.choice(ANNOUNCE, "the kind of update")) {
+            case CLAIM ->
+                    new Update.Claim(
+                            path,
+                            in.number("the ticket"),
+                            in.number("the token"),
+                            readWait(in),
+                            in.signed("the known token"));
+            case WITHDRAW -> new Update.Withdraw(path);
+            case REPORTED -> new Update.Reported();
+            case GRANT -> new Update.Grant(path, in.number("the ticket"), in.number("the token"));
+            default -> new Update.Announce(path, readLeader(in));
+        };
+    }
+
+    /**
+     * A standby may wait for years, which is more than {@link WireReader} allows for a duration.
+     */
+    private static Duration readWait(WireReader in) throws WireException {
+        return Comparators.min(
+                Duration.ofMillis(in.number("the wait")), Duration.ofNanos(Moment.FOREVER.nanos()));
+    }
+
+    private static Optional<Leader> readLeader(WireReader in) throws WireException {
+        long token = in.number("the token");
+        if (token == Leader.VACANT) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Leader(
+                        in.text("the id", ElectionLimits.MAX_ID_BYTES),
+                        in.text("the value", ElectionLimits.MAX_VALUE_BYTES),
+                        in.id("the server"),
+                        token));
+    }
+}

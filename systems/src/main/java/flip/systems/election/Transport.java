@@ -1,0 +1,114 @@
+package flip.systems.election;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+
+/**
+ * The channels of one server. They take turns, and share a limited rate, so that elections cannot
+ * crowd out the packets of leases.
+ */
+final class Transport {
+    /** 1,000 datagrams a second. */
+    private static final Duration PACKET_INTERVAL = Duration.ofMillis(1);
+
+    /** Lead that the packets may have over that rate (generic cell rate algorithm, ITU-T I.371). */
+    private static final Duration MAX_BURST = Duration.ofMillis(100);
+
+    private final ServerId self;
+    private final ElectionWorld world;
+    private final Map<ServerId, Channel> channels = new TreeMap<>();
+
+    /** The channels to other servers, in the order of their next turn. */
+    private final Queue<Channel> turns = new ArrayDeque<>();
+
+    private Term term = Term.NONE;
+
+    /** Moment at which the packets so far would have left at the steady rate. */
+    private Moment busyUntil = Moment.NEVER;
+
+    Transport(ServerId self, ElectionWorld world) {
+        this.self = self;
+        this.world = world;
+    }
+
+    /** Drops all that belongs to the former term. */
+    void startTerm(Term next) {
+        term = next;
+        channels.clear();
+        turns.clear();
+    }
+
+    /** Returns the channel to another server. */
+    Channel channel(ServerId peer) {
+        Channel channel = channels.get(peer);
+        if (channel == null) {
+            channel = new Channel(term, self, peer);
+            channels.put(peer, channel);
+            turns.add(channel);
+        }
+        return channel;
+    }
+
+    /** Takes a packet, and returns its new updates. A packet for another server is passed on. */
+    ImmutableList<Update> receive(Moment now, Packet packet) {
+        // E1: a grant of an earlier term is in no report of this one.
+        if (packet.term() != term.id()
+                || packet.from().equals(self)
+                || !term.members().contains(packet.from())) {
+            return ImmutableList.of();
+        }
+        if (packet.to().equals(self)) {
+            return channel(packet.from()).receive(packet);
+        }
+        // Half of the burst is kept for this server's own packets.
+        if (packet.relay().equals(Optional.of(self))
+                && busyUntil.isBefore(now.plus(MAX_BURST.dividedBy(2)))) {
+            send(now, packet.to(), packet);
+        }
+        return ImmutableList.of();
+    }
+
+    /** Sends what is due, as far as the rate allows. */
+    void flush(Moment now) {
+        for (int left = turns.size(); left > 0 && !readyAt().isAfter(now); left--) {
+            Channel channel = turns.remove();
+            turns.add(channel);
+            if (!channel.dueAt().isAfter(now)) {
+                channel.poll(now).forEach(it -> send(now, it.relay().orElse(it.to()), it));
+            }
+        }
+    }
+
+    private void send(Moment now, ServerId to, Packet packet) {
+        busyUntil = Moment.later(busyUntil, now).plus(PACKET_INTERVAL);
+        world.send(to, packet);
+    }
+
+    private Moment readyAt() {
+        return busyUntil.minus(MAX_BURST);
+    }
+
+    Moment wakeAt() {
+        Moment due = Moment.FOREVER;
+        for (Channel channel : turns) {
+            due = Moment.earlier(due, channel.dueAt());
+        }
+        return Moment.later(due, readyAt());
+    }
+
+    /** Peers that owe an acknowledgement, and for how long. */
+    Map<ServerId, Duration> unacknowledged(Moment now) {
+        Map<ServerId, Duration> waits = new TreeMap<>();
+        channels.forEach(
+                (peer, channel) ->
+                        channel.unacknowledgedFor(now).ifPresent(it -> waits.put(peer, it)));
+        return waits;
+    }
+}
