@@ -59,7 +59,7 @@ public final class ConstraintTimers {
         ImmutableList<Constraint> expired =
                 ImmutableList.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
         Duration maxDelay =
-                inForce.stream().anyMatch(it -> it.note().coordinator().isPresent())
+                inForce.stream().anyMatch(it -> it.note().initiator().isPresent())
                         ? MAX_STEP_DELAY
                         : MAX_DELAY;
         return left.values().stream()
@@ -99,6 +99,6 @@ public final class ConstraintTimers {
 
     /** Returns whether the order is a step of a command whose agent has ended. */
     public static boolean isAbandoned(Constraint order, View view) {
-        return order.note().coordinator().filter(it -> it.isGone(view)).isPresent();
+        return order.note().initiator().filter(it -> it.isGone(view)).isPresent();
     }
 }

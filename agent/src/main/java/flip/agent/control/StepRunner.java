@@ -263,7 +263,7 @@ final class StepRunner {
                                 now,
                                 now + lifetime.toMillis(),
                                 reason,
-                                Constraint.Coordinator.of(self, agreed.view())));
+                                Constraint.Initiator.of(self, agreed.view())));
         return propose(
                 draft -> draft.add(order), order.sentence(agreed.clusterSpec().systems().values()));
     }

@@ -47,14 +47,14 @@ public record Constraint(Kind kind, String server, String system, String group, 
      * @param atMillis time of day at which it was given, in milliseconds since 1970
      * @param untilMillis time of day at which it ends; 0 for none
      * @param reason one line; may be empty
-     * @param coordinator agent that runs the drain or drill of which the order is a step
+     * @param initiator agent that runs the drain or drill of which the order is a step
      */
     public record Metadata(
             String author,
             long atMillis,
             long untilMillis,
             String reason,
-            Optional<Coordinator> coordinator) {
+            Optional<Initiator> initiator) {
         /** Most characters of author and reason. */
         public static final int MAX_LENGTH = 200;
 
@@ -76,14 +76,14 @@ public record Constraint(Kind kind, String server, String system, String group, 
     }
 
     /** Agent that runs a command of several steps. The steps end with its incarnation. */
-    public record Coordinator(ServerId server, long incarnation) {
+    public record Initiator(ServerId server, long incarnation) {
         /**
          * Returns the present incarnation of a server; empty unless that is up, and not leaving.
          */
-        public static Optional<Coordinator> of(ServerId server, View view) {
+        public static Optional<Initiator> of(ServerId server, View view) {
             return view.stateOf(server)
                     .filter(it -> view.isAvailable(server))
-                    .map(it -> new Coordinator(server, it.incarnation().number()));
+                    .map(it -> new Initiator(server, it.incarnation().number()));
         }
 
         public boolean isGone(View view) {

@@ -24,7 +24,7 @@ import java.util.function.BiFunction;
  * <pre>
  * revision  NUMBER  AUTHOR  SUMMARY
  * key       ID
- * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [COORDINATOR  INCARNATION]
+ * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [INITIATOR  INCARNATION]
  * homes     SYSTEM  SERVERS  SERVERS ...
  * </pre>
  *
@@ -112,7 +112,7 @@ public final class Document {
                     note.atMillis(),
                     note.untilMillis(),
                     note.reason()
-                            + note.coordinator()
+                            + note.initiator()
                                     .map(by -> "\t" + by.server() + "\t" + by.incarnation())
                                     .orElse(""));
         }
@@ -192,7 +192,7 @@ public final class Document {
                         field(line, 8),
                         line.size() > 9
                                 ? Optional.of(
-                                        new Constraint.Coordinator(
+                                        new Constraint.Initiator(
                                                 new ServerId(field(line, 9)),
                                                 number(field(line, 10), 10)))
                                 : Optional.empty()));
