@@ -58,7 +58,9 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--above",
             paramLabel = "EPOCH",
-            description = "Go on above this epoch: the highest FLIP_EPOCH that anything has seen.")
+            description =
+                    "Go on above this epoch: the highest FLIP_EPOCH that anything has seen."
+                            + " For elections: the highest token, divided by a million, and rounded up.")
     private long above;
 
     @Option(
@@ -134,7 +136,8 @@ final class RecoverCommand implements Callable<Integer> {
                                 ? ", because this data_dir is in no cluster."
                                 : " if there was another recovery without this server."),
                 "It goes on above this host's time in milliseconds. That is too low after a wrong clock or an earlier --above.",
-                "If you use it as a fencing token, name the highest one that was seen: --above EPOCH.");
+                "If you use it as a fencing token, name the highest one that was seen: --above EPOCH.",
+                "For elections, that is the highest token, divided by a million, and rounded up.");
     }
 
     /** Asks for the names of the lost voters, which nobody types by mistake. */

@@ -26,6 +26,7 @@ import flip.agent.runtime.NodeGateway;
 import flip.agent.runtime.NodeSnapshot;
 import flip.agent.runtime.RunningNode;
 import flip.agent.telemetry.EventJournal;
+import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import java.io.ByteArrayOutputStream;
@@ -165,7 +166,7 @@ public final class DefaultAdminService implements AdminService {
     @Override
     public RecoveryReport recover(List<String> lost, long above) {
         // No disk here may know the last epoch. But epochs grow more slowly than milliseconds.
-        long floor = Math.max(above, System.currentTimeMillis());
+        long floor = Math.min(Math.max(above, System.currentTimeMillis()), RecoveryOrder.MAX_FLOOR);
         ImmutableSortedSet<ServerId> ids =
                 lost.stream()
                         .map(ServerId::new)

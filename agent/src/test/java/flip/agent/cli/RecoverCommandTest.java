@@ -162,7 +162,11 @@ class RecoverCommandTest {
         Ended named = flip(agent(BEFORE, AFTER), "--lost", "b", "--yes", "--above", "1000036");
         Ended wrong = flip(agent(BEFORE), "--lost", "b", "--yes", "--above", "" + Long.MAX_VALUE);
 
-        assertThat(silent.out()).contains("cannot know the last FLIP_EPOCH, because", "--above");
+        assertThat(silent.out())
+                .contains(
+                        "cannot know the last FLIP_EPOCH, because",
+                        "--above",
+                        "token, divided by a million");
         assertThat(named.out()).contains("above 1000036");
         assertThat(wrong.err()).contains("above must be an epoch from 0 to");
         assertThat(floors).containsExactly(0L, 1_000_036L);

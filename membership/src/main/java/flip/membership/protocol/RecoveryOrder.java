@@ -28,8 +28,11 @@ public record RecoveryOrder(
      */
     public static final long EPOCH_GAP = 1_000_000;
 
-    /** Highest epoch that an operator may name. Later ones stay exact as JSON numbers. */
-    public static final long MAX_FLOOR = 1_000_000_000_000_000L;
+    /**
+     * Highest epoch that an operator may name. A million times a later one still fits 63 bits, as
+     * the tokens of elections must.
+     */
+    public static final long MAX_FLOOR = 9_000_000_000_000L;
 
     public boolean isNone() {
         return lost.isEmpty();
