@@ -61,6 +61,9 @@ public sealed interface Event {
     /** A held datum does not work: its job has ended, or its check has failed. */
     record Failed(String system, String datum, String reason) implements Report {}
 
+    /** These are now the followed paths whose leader is on this server. */
+    record LocksChanged(ImmutableSortedSet<String> paths) implements Event {}
+
     /** A try of one of {@link Node#dueFences} has ended. */
     record FenceEnded(Fence fence, boolean succeeded) implements Event {}
 

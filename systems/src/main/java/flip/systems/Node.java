@@ -1,7 +1,5 @@
 package flip.systems;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -389,7 +387,7 @@ public final class Node {
                 membership.reachesQuorum(),
                 leaving || plan().isDrained(),
                 plan().serverCount(),
-                ImmutableSet.of());
+                plan().followedPaths());
     }
 
     /** Moment at which {@link Event.Ticked} is due. */

@@ -65,7 +65,8 @@ final class SupervisionReader {
                         .orElse(usual.restart()),
                 program(fields, "change"),
                 fence(fencesItself),
-                fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()));
+                fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
+                Optional.empty());
     }
 
     private Duration failback() {

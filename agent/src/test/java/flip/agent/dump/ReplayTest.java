@@ -237,6 +237,7 @@ class ReplayTest {
                                                 true,
                                                 ImmutableSortedSet.of(new ServerId("a"))))),
                         new Event.Validated(3, ImmutableSortedSet.of("ip")),
+                        new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
                         new Event.Found("a system", text),
                         new Event.Failed("a system", "", text),
                         new Event.Propose(7, text),

@@ -131,6 +131,7 @@ final class SimConfigs {
                         it.restart(),
                         it.change(),
                         new Program(ImmutableList.of("reset")),
-                        timeout));
+                        timeout,
+                        it.follow()));
     }
 }

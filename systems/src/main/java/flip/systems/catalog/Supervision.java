@@ -3,6 +3,7 @@ package flip.systems.catalog;
 import com.google.common.collect.ImmutableList;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param change runs on each server after a datum got another owner
  * @param fence makes sure that a server which was voted down is off
  * @param fenceTimeout longest wait for that
+ * @param follow path of the election whose leader gets all data
  */
 public record Supervision(
         ImmutableList<HealthCheck> health,
@@ -28,7 +30,8 @@ public record Supervision(
         String restart,
         Program change,
         Program fence,
-        Duration fenceTimeout) {
+        Duration fenceTimeout,
+        Optional<String> follow) {
     /** Failback that waits for an operator. */
     public static final Duration MANUAL = Duration.ofSeconds(-1);
 
@@ -52,7 +55,26 @@ public record Supervision(
                 "always",
                 Program.NONE,
                 fence,
-                Duration.ofSeconds(60));
+                Duration.ofSeconds(60),
+                Optional.empty());
+    }
+
+    /**
+     * The same for a system that follows a path. Such a system also needs the policy {@code stop}.
+     */
+    public Supervision following(String path) {
+        return new Supervision(
+                health,
+                true,
+                Duration.ZERO,
+                check,
+                checkInterval,
+                run,
+                restart,
+                change,
+                fence,
+                fenceTimeout,
+                Optional.of(path));
     }
 
     /** All programs that are configured. */

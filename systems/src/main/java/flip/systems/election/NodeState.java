@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param view newest view that is known to be chosen. It need not be on the disk
  * @param drained whether the server is drained, or its agent stops
  * @param serverCount number of configured servers
- * @param followedPaths paths that a system of this server follows
+ * @param followedPaths paths that any system follows
  */
 public record NodeState(
         View view,

@@ -35,6 +35,7 @@ public final class Plan {
     private final ImmutableList<PlacedGroup> ours;
     private final ImmutableSet<ResourceAgent> resourceAgents;
     private final boolean drained;
+    private final ImmutableSet<String> followedPaths;
 
     /**
      * Makes the plan of a view, as this server sees it. The cluster spec must be that of the view's
@@ -52,6 +53,10 @@ public final class Plan {
                                 it ->
                                         it.kind() == Constraint.Kind.DRAIN
                                                 && it.server().equals(self.value()));
+        followedPaths =
+                systems.values().stream()
+                        .flatMap(it -> it.supervision().follow().stream())
+                        .collect(ImmutableSet.toImmutableSet());
         String text = clusterSpec.configuration().text();
         ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all =
                 ImmutableSortedMap.naturalOrder();
@@ -106,6 +111,11 @@ public final class Plan {
     /** Returns whether this server is drained. */
     public boolean isDrained() {
         return drained;
+    }
+
+    /** Paths of the elections that any system follows. */
+    public ImmutableSet<String> followedPaths() {
+        return followedPaths;
     }
 
     public long epoch() {
