@@ -61,12 +61,12 @@ final class Channel {
     }
 
     /** Queues an update. It takes the place of one that waits for the same path. */
-    void put(Update update) {
+    void put(String path, Update update) {
         if (update instanceof Update.Announce) {
-            announcements.put(update.path(), update);
+            announcements.put(path, update);
         } else {
-            announcements.remove(update.path()); // It would arrive after this newer update.
-            updates.put(update.path(), update);
+            announcements.remove(path); // It would arrive after this newer update.
+            updates.put(path, update);
         }
     }
 

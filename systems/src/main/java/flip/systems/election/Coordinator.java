@@ -83,18 +83,14 @@ final class Coordinator {
     }
 
     void receive(Moment now, ServerId from, Update update) {
-        Lock lock = locks.get(update.path());
         if (update instanceof Update.Reported) {
             unreported.remove(from);
         } else if (update instanceof Update.Claim claim) {
             claim(now, from, claim);
-        } else if (update instanceof Update.Withdraw && lock != null) {
-            withdraw(from, update.path(), lock);
-        } else if (update instanceof Update.Announce announce
-                && lock != null
-                && lock.token == Leader.tokenOf(announce.leader())) {
-            lock.leader = announce.leader();
-            dirty.add(update.path());
+        } else if (update instanceof Update.Withdraw withdraw) {
+            withdraw(from, withdraw.path());
+        } else if (update instanceof Update.Announce announce) {
+            setLeader(announce.path(), announce.leader());
         }
     }
 
@@ -115,7 +111,19 @@ final class Coordinator {
         dirty.add(claim.path());
     }
 
-    private void withdraw(ServerId from, String path, Lock lock) {
+    private void setLeader(String path, Optional<Leader> leader) {
+        Lock lock = locks.get(path);
+        if (lock != null && lock.token == Leader.tokenOf(leader)) {
+            lock.leader = leader;
+            dirty.add(path);
+        }
+    }
+
+    private void withdraw(ServerId from, String path) {
+        Lock lock = locks.get(path);
+        if (lock == null) {
+            return; // The withdrawal took the place of the first claim.
+        }
         channels.apply(from).cancel(path);
         if (lock.claimants.remove(from) == lock.holder) {
             lock.assign(null, Leader.VACANT);
@@ -173,7 +181,7 @@ final class Coordinator {
                 winner,
                 Math.multiplyExact(epoch, ElectionLimits.TOKENS_PER_EPOCH) + ++grantsInEpoch);
         winner.knownToken = Leader.UNKNOWN;
-        channels.apply(winner.server).put(new Update.Grant(path, winner.ticket, lock.token));
+        channels.apply(winner.server).put(path, new Update.Grant(winner.ticket, lock.token));
         if (grantsInEpoch == maxGrantsPerEpoch / 2 + 1) {
             requestViewAt = now;
         }
@@ -186,7 +194,7 @@ final class Coordinator {
         for (Claimant claimant : lock.claimants.values()) {
             if (claimant != lock.holder && claimant.knownToken != lock.token) {
                 claimant.knownToken = lock.token;
-                channels.apply(claimant.server).put(new Update.Announce(path, lock.leader));
+                channels.apply(claimant.server).put(path, new Update.Announce(path, lock.leader));
             }
         }
     }

@@ -49,6 +49,7 @@ final class LocalLocks {
     private final ServerId self;
     private final ElectionWorld world;
     private final Map<String, PathState> paths = new TreeMap<>();
+    private final Map<Long, PathState> waitingTickets = new TreeMap<>();
     private final Queue<Orphan> orphans = new PriorityQueue<>(Comparator.comparing(Orphan::freeAt));
 
     /** The connection of each leader. */
@@ -140,21 +141,21 @@ final class LocalLocks {
     void report(Moment now, Channel channel) {
         coordinator = Optional.of(channel);
         paths.values().forEach(path -> claim(now, path));
-        channel.put(new Update.Reported());
+        channel.put("", new Update.Reported()); // No path is empty, so nothing replaces this.
     }
 
     /** Takes an update of the coordinator. */
     void receive(Update update) {
-        PathState path = paths.get(update.path());
-        if (path == null || path.lock.isPresent()) {
-            return;
-        }
         if (update instanceof Update.Announce announce) {
-            setLeader(path, announce.leader());
-        } else if (update instanceof Update.Grant grant
-                && path.entered != null
-                && grant.ticket() == path.ticket) {
-            select(path, path.entered, grant.token());
+            PathState path = paths.get(announce.path());
+            if (path != null && path.lock.isEmpty()) {
+                setLeader(path, announce.leader());
+            }
+        } else if (update instanceof Update.Grant grant) {
+            PathState path = waitingTickets.remove(grant.ticket());
+            if (path != null) {
+                select(path, Objects.requireNonNull(path.entered), grant.token());
+            }
         }
     }
 
@@ -165,14 +166,15 @@ final class LocalLocks {
         leaders.add(winner.connection);
         setLeader(path, path.lock);
         world.reply(winner.connection, new ClientEvent.Selected(winner.ref, token));
-        send(new Update.Announce(path.name, path.lock));
+        send(path, new Update.Announce(path.name, path.lock));
         world.elected(path.name, leader);
     }
 
     private void update(Moment now, PathState path) {
         if (path.participants.isEmpty() && path.lock.isEmpty()) {
             paths.remove(path.name);
-            send(new Update.Withdraw(path.name));
+            waitingTickets.remove(path.ticket);
+            send(path, new Update.Withdraw(path.name));
         } else if (enterFirst(path)) {
             claim(now, path);
         }
@@ -194,13 +196,18 @@ final class LocalLocks {
             return false;
         }
         path.entered = first;
+        waitingTickets.remove(path.ticket);
         path.ticket = first == null ? 0 : ++lastTicket;
+        if (first != null) {
+            waitingTickets.put(path.ticket, path);
+        }
         return true;
     }
 
     private void claim(Moment now, PathState path) {
         Duration waited = path.entered == null ? Duration.ZERO : now.since(path.entered.joinedAt);
         send(
+                path,
                 new Update.Claim(
                         path.name,
                         path.ticket,
@@ -208,12 +215,12 @@ final class LocalLocks {
                         waited,
                         path.knownToken));
         if (path.lock.isPresent()) {
-            send(new Update.Announce(path.name, path.lock));
+            send(path, new Update.Announce(path.name, path.lock));
         }
     }
 
-    private void send(Update update) {
-        coordinator.ifPresent(channel -> channel.put(update));
+    private void send(PathState path, Update update) {
+        coordinator.ifPresent(channel -> channel.put(path.name, update));
     }
 
     private void setLeader(PathState path, Optional<Leader> leader) {

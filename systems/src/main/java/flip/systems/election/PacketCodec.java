@@ -72,7 +72,7 @@ public final class PacketCodec {
         long ack = in.number("the acknowledgement");
         long sequence = in.number("the sequence number");
         ImmutableList.Builder<Update> updates = ImmutableList.builder();
-        for (int left = in.count(MAX_UPDATE_BYTES, 2, "updates"); left > 0; left--) {
+        for (int left = in.count(MAX_UPDATE_BYTES, 1, "updates"); left > 0; left--) {
             updates.add(readUpdate(in));
         }
         return new Packet(term, from, to, relay, ack, sequence, updates.build());
@@ -85,9 +85,10 @@ public final class PacketCodec {
     }
 
     private static void write(WireWriter out, Update update) {
-        out.text(update.path(), ElectionLimits.MAX_PATH_LENGTH);
+
         if (update instanceof Update.Claim claim) {
             out.octet(CLAIM);
+            writePath(out, claim.path());
             out.number(claim.ticket());
             out.number(claim.token());
             out.number(claim.waited().toMillis());
@@ -98,11 +99,19 @@ public final class PacketCodec {
             out.number(grant.token());
         } else if (update instanceof Update.Announce announce) {
             out.octet(ANNOUNCE);
+            writePath(out, announce.path());
             out.number(Leader.tokenOf(announce.leader()));
             announce.leader().ifPresent(leader -> writeLeader(out, leader));
+        } else if (update instanceof Update.Withdraw withdraw) {
+            out.octet(WITHDRAW);
+            writePath(out, withdraw.path());
         } else {
-            out.octet(update instanceof Update.Withdraw ? WITHDRAW : REPORTED);
+            out.octet(REPORTED);
         }
+    }
+
+    private static void writePath(WireWriter out, String path) {
+        out.text(path, ElectionLimits.MAX_PATH_LENGTH);
     }
 
     private static void writeLeader(WireWriter out, Leader leader) {
@@ -112,19 +121,19 @@ public final class PacketCodec {
     }
 
     private static Update readUpdate(WireReader in) throws WireException {
-        String path = in.text("the path", ElectionLimits.MAX_PATH_LENGTH);
+
         return switch (in.choice(ANNOUNCE, "the kind of update")) {
             case CLAIM ->
                     new Update.Claim(
-                            path,
+                            readPath(in),
                             in.number("the ticket"),
                             in.number("the token"),
                             readWait(in),
                             in.signed("the known token"));
-            case WITHDRAW -> new Update.Withdraw(path);
+            case WITHDRAW -> new Update.Withdraw(readPath(in));
             case REPORTED -> new Update.Reported();
-            case GRANT -> new Update.Grant(path, in.number("the ticket"), in.number("the token"));
-            default -> new Update.Announce(path, readLeader(in));
+            case GRANT -> new Update.Grant(in.number("the ticket"), in.number("the token"));
+            default -> new Update.Announce(readPath(in), readLeader(in));
         };
     }
 
@@ -147,5 +156,9 @@ public final class PacketCodec {
                         in.text("the value", ElectionLimits.MAX_VALUE_BYTES),
                         in.id("the server"),
                         token));
+    }
+
+    private static String readPath(WireReader in) throws WireException {
+        return in.text("the path", ElectionLimits.MAX_PATH_LENGTH);
     }
 }

@@ -8,7 +8,6 @@ import java.util.Optional;
  * path, so a later one replaces one that is not sent yet.
  */
 public sealed interface Update {
-    String path();
 
     /**
      * To the coordinator: this server takes part in a path.
@@ -27,15 +26,13 @@ public sealed interface Update {
     record Withdraw(String path) implements Update {}
 
     /** To the coordinator: this server has claimed all its locks in this term. */
-    record Reported() implements Update {
-        @Override
-        public String path() {
-            return "";
-        }
-    }
+    record Reported() implements Update {}
 
-    /** From the coordinator: that ticket has the lock. */
-    record Grant(String path, long ticket, long token) implements Update {}
+    /**
+     * From the coordinator: that ticket has the lock. It names no path, so that a thousand grants
+     * take few round trips.
+     */
+    record Grant(long ticket, long token) implements Update {}
 
     /**
      * From the leader's server to the coordinator, and from there to the others. No lock depends on
