@@ -18,6 +18,7 @@
   <modules>
     <module>membership</module>
     <module>systems</module>
+    <module>clients/java</module>
     <module>agent</module>
     <module>lab</module>
   </modules>
@@ -78,6 +79,11 @@
       <dependency>
         <groupId>io.flip</groupId>
         <artifactId>flip-systems</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.flip</groupId>
+        <artifactId>flip-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -375,6 +381,7 @@
                   <includes>
                     <include>flip.membership.*</include>
                     <include>flip.systems.*</include>
+                    <include>flip.client.*</include>
                     <include>flip.agent.*</include>
                   </includes>
                 </configuration>

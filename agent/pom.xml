@@ -24,6 +24,10 @@
       <artifactId>flip-systems</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.flip</groupId>
+      <artifactId>flip-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
     </dependency>

@@ -25,6 +25,10 @@
       <groupId>io.flip</groupId>
       <artifactId>flip-systems</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.flip</groupId>
+      <artifactId>flip-client</artifactId>
+    </dependency>
     <!-- For the build order and the coverage report: the end-to-end tests run the agent's jar and see none of its classes. -->
     <dependency>
       <groupId>io.flip</groupId>

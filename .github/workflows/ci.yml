@@ -42,5 +42,5 @@ jobs:
         with:
           name: reports
           path: |
-            /srv/flip/*/target/surefire-reports
+            /srv/flip/**/target/surefire-reports
             /srv/flip/lab/target/site/jacoco-aggregate

@@ -93,6 +93,8 @@ class PackageDependenciesTest {
         allow("flip.agent", List.of("flip.plugin"));
         allow("flip.agent.plugins", List.of("flip.plugin"));
         addTable("flip.lab.", LAB_TABLE).forEach(name -> allow(name, core));
+        List.of("flip.lab.e2e", "flip.lab.bench", "flip.lab.faults")
+                .forEach(name -> allow(name, List.of("flip.client")));
     }
 
     @Test
@@ -166,7 +168,7 @@ class PackageDependenciesTest {
 
     private static List<Source> sources() throws IOException {
         List<Source> sources = new ArrayList<>();
-        for (String module : List.of("membership", "systems", "agent", "lab")) {
+        for (String module : List.of("membership", "systems", "clients/java", "agent", "lab")) {
             Path root = Repository.root().resolve(module + "/src/main/java");
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
