@@ -11,6 +11,7 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
+import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
 import java.time.Duration;
 import java.util.Collection;
@@ -236,6 +237,7 @@ final class Acquirer {
                 && released
                 && next(placed).filter(it -> lastWill.allows(it.spec().resourceAgent())).isPresent()
                 && fences.allow(placed.spec())
+                && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
                 && isReady(placed, terms);
     }
 

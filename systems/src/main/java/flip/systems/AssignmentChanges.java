@@ -12,6 +12,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
@@ -127,6 +128,15 @@ final class AssignmentChanges {
             Plan before, Plan after, PlacedGroup placed, List<ServerId> previous) {
         if (!before.view().isFormed()) {
             return "";
+        }
+        Optional<String> path = placed.spec().supervision().follow();
+        if (path.isPresent() && !placed.owners().isEmpty()) {
+            ServerId owner = placed.owners().get(0);
+            return "the leader of "
+                    + path.get()
+                    + (Leadership.lacksLock(placed.spec(), after.view(), owner)
+                            ? " is not known yet"
+                            : " is on " + owner);
         }
         Stream<String> left =
                 previous.stream()

@@ -7,9 +7,11 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,6 +26,9 @@ final class LocalFitness {
     private final String system;
     private final SystemHealth health = new SystemHealth();
     private boolean standby;
+
+    /** Present while the system follows a path. */
+    private Optional<LockFollower> follower = Optional.empty();
 
     /** Whether this server lost its data, and they do not return yet. */
     private boolean waiting;
@@ -65,10 +70,56 @@ final class LocalFitness {
         failbackAt = Moment.FOREVER;
     }
 
-    /** Returns the condition that this server wants in the view. */
-    HealthCondition update(Moment now, Plan plan, Standing standing, Links.Verdict link) {
+    /**
+     * Returns the condition that this server wants in the view; empty if it has nothing to report.
+     *
+     * @param locks followed paths whose leader is on this server
+     */
+    Optional<HealthCondition> update(
+            Moment now, Plan plan, Standing standing, Links.Verdict link, Set<String> locks) {
         SystemSpec spec = plan.systems().get(system);
         health.linkChecked(spec == null ? HealthCondition.FIT : condition(link, spec));
+        if (spec != null && spec.isFollower()) {
+            return follow(now, plan, spec, standing == Standing.UP, locks);
+        }
+        follower = Optional.empty();
+        health.ignoreChecks(false);
+        return Optional.of(weigh(now, plan, standing, link))
+                .filter(it -> it.fitness() != Fitness.FIT);
+    }
+
+    /** Makes the report that {@link Leadership} reads. */
+    private Optional<HealthCondition> follow(
+            Moment now, Plan plan, SystemSpec spec, boolean up, Set<String> locks) {
+        String path = spec.supervision().follow().orElseThrow();
+        LockFollower lock =
+                follower.filter(it -> it.path().equals(path))
+                        .orElseGet(() -> new LockFollower(now, path));
+        follower = Optional.of(lock);
+        lock.update(now, up && locks.contains(path), up && plan.owners(system).contains(self));
+        standby = lock.role() == LockFollower.Role.STANDBY;
+
+        // No other server could use the time of a wait or a penalty.
+        failback();
+        tieEndsAt = Moment.FOREVER;
+        health.endPenalty();
+
+        // The service that is checked may run only on the leader.
+        health.ignoreChecks(standby);
+        HealthCondition worst = health.worst();
+        boolean reports =
+                switch (lock.role()) {
+                    case LEADER -> true;
+                    case STANDBY -> spec.servers().contains(self);
+                    case UNKNOWN -> worst.fitness() != Fitness.FIT;
+                };
+        return reports
+                ? Optional.of(new HealthCondition(worst.fitness(), worst.reason(), standby))
+                : Optional.empty();
+    }
+
+    private HealthCondition weigh(Moment now, Plan plan, Standing standing, Links.Verdict link) {
+        SystemSpec spec = plan.systems().get(system);
         HealthCondition worst = health.update(now, () -> plan.owners(system).contains(self));
         Fitness checked = worst.fitness();
 
@@ -172,6 +223,9 @@ final class LocalFitness {
 
     /** Moment at which {@link #update} is due. */
     Moment wakeAt() {
+        if (follower.isPresent()) {
+            return follower.get().wakeAt();
+        }
         return Moment.earlier(health.wakeAt(), Moment.earlier(failbackAt, tieEndsAt));
     }
 }

@@ -192,6 +192,9 @@ final class Reconciler {
         } else if (event instanceof Event.Probed probed
                 && wantedExclusions.fitness(probed.system()).health().probed(probed)) {
             trigger.change();
+        } else if (event instanceof Event.LocksChanged locks) {
+            wantedExclusions.locksChanged(locks.paths());
+            trigger.change();
         } else if (event instanceof Event.FenceEnded end) {
             fences.tryEnded(now, end);
             trigger.change();

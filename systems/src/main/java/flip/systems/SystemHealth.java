@@ -23,6 +23,7 @@ final class SystemHealth {
     private HealthCondition penalty = HealthCondition.FIT;
     private Moment penaltyEndsAt = Moment.FOREVER;
     private boolean hasFailed;
+    private boolean ignoresChecks;
 
     /**
      * Takes the checks in force. Unchanged ones keep their state.
@@ -32,7 +33,8 @@ final class SystemHealth {
      */
     void configure(List<HealthCheck> configured, boolean isStarting) {
         // No server may release data for one whose service is not known to run.
-        boolean unproven = isStarting || worst().fitness().compareTo(Fitness.RISING) >= 0;
+        boolean unproven =
+                isStarting || ignoresChecks || worst().fitness().compareTo(Fitness.RISING) >= 0;
         checks.keySet().retainAll(configured.stream().map(HealthCheck::id).toList());
         for (HealthCheck check : configured) {
             Fitness initial =
@@ -50,6 +52,11 @@ final class SystemHealth {
         HealthCondition before = state.condition();
         state.tried(result.failure());
         return !state.condition().equals(before);
+    }
+
+    /** Sets whether only host and link count. The checks keep their state meanwhile. */
+    void ignoreChecks(boolean ignore) {
+        ignoresChecks = ignore;
     }
 
     void linkChecked(HealthCondition finding) {
@@ -103,7 +110,7 @@ final class SystemHealth {
                 .filter(it -> it.fitness() != Fitness.FIT);
     }
 
-    private HealthCondition worst() {
+    HealthCondition worst() {
         return problems()
                 .max(Comparator.comparing(HealthCondition::fitness))
                 .orElse(HealthCondition.FIT);
@@ -111,6 +118,9 @@ final class SystemHealth {
 
     private Stream<HealthCondition> findings() {
         return Stream.concat(
-                Stream.of(host, link), checks.values().stream().map(CheckState::condition));
+                Stream.of(host, link),
+                ignoresChecks
+                        ? Stream.empty()
+                        : checks.values().stream().map(CheckState::condition));
     }
 }

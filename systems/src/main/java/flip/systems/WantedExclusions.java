@@ -9,7 +9,6 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fence;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerConditions;
@@ -42,6 +41,9 @@ final class WantedExclusions {
     private ServerConditions conditions = ServerConditions.NONE;
     private ImmutableList<Exclusion> latest = ImmutableList.of();
 
+    /** Followed paths whose leader is on this server. */
+    private ImmutableSet<String> locks = ImmutableSet.of();
+
     WantedExclusions(DesiredState desiredState, Holdings holdings, PendingGroups pendingGroups) {
         this.desiredState = desiredState;
         this.holdings = holdings;
@@ -50,6 +52,10 @@ final class WantedExclusions {
 
     LocalFitness fitness(String system) {
         return fitness.computeIfAbsent(system, it -> new LocalFitness(desiredState.self(), it));
+    }
+
+    void locksChanged(ImmutableSet<String> paths) {
+        locks = paths;
     }
 
     /** Takes the health checks of the plan in force. */
@@ -83,16 +89,14 @@ final class WantedExclusions {
         health.clear();
         Moment wake = Moment.FOREVER;
         for (Map.Entry<String, LocalFitness> each : fitness.entrySet()) {
-            HealthCondition condition =
-                    each.getValue()
-                            .update(
-                                    now,
-                                    desiredState.plan(),
-                                    up ? Standing.UP : absent,
-                                    links.verdict(each.getKey()));
-            if (condition.fitness() != Fitness.FIT) {
-                health.put(each.getKey(), condition);
-            }
+            each.getValue()
+                    .update(
+                            now,
+                            desiredState.plan(),
+                            up ? Standing.UP : absent,
+                            links.verdict(each.getKey()),
+                            locks)
+                    .ifPresent(condition -> health.put(each.getKey(), condition));
             wake = Moment.earlier(wake, each.getValue().wakeAt());
         }
         return wake;

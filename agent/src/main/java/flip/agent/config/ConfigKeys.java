@@ -76,6 +76,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     "parallel",
                     "health",
                     "when_all_fail",
+                    "follow",
                     "failback",
                     "check",
                     "check_interval",

@@ -13,6 +13,7 @@ import flip.systems.catalog.HealthCheck.Kind;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.election.ElectionLimits;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -45,28 +46,72 @@ final class SupervisionReader {
                     "failback", "replicated data do not move, and so do not return", "Remove it.");
         }
         Supervision usual = Supervision.NONE;
-        return new Supervision(
-                health(),
-                fields.choice("when_all_fail", ImmutableMap.of("keep", false, "release", true))
-                        .orElse(false),
-                failback(),
-                program(fields, "check"),
-                fields.duration("check_interval", MIN_DURATION).orElse(usual.checkInterval()),
-                program(fields, "run"),
-                fields.choice(
-                                "restart",
-                                ImmutableMap.of(
-                                        "always",
-                                        "always",
-                                        "on-failure",
-                                        "on-failure",
-                                        "never",
-                                        "never"))
-                        .orElse(usual.restart()),
-                program(fields, "change"),
-                fence(fencesItself),
-                fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
-                Optional.empty());
+        Supervision written =
+                new Supervision(
+                        health(),
+                        fields.choice(
+                                        "when_all_fail",
+                                        ImmutableMap.of("keep", false, "release", true))
+                                .orElse(false),
+                        failback(),
+                        program(fields, "check"),
+                        fields.duration("check_interval", MIN_DURATION)
+                                .orElse(usual.checkInterval()),
+                        program(fields, "run"),
+                        fields.choice(
+                                        "restart",
+                                        ImmutableMap.of(
+                                                "always",
+                                                "always",
+                                                "on-failure",
+                                                "on-failure",
+                                                "never",
+                                                "never"))
+                                .orElse(usual.restart()),
+                        program(fields, "change"),
+                        fence(fencesItself),
+                        fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
+                        Optional.empty());
+        return follow(kind).map(written::following).orElse(written);
+    }
+
+    private Optional<String> follow(SystemSpec.Kind kind) {
+        String remedy = "Write the path of an election, such as \"/db\".";
+        Optional<String> path = fields.text("follow", remedy);
+        if (path.isEmpty()) {
+            return path;
+        }
+        if (!ElectionLimits.isPath(path.get())) {
+            fields.refuse(
+                    "follow",
+                    "follow must have 1 to %d visible ASCII characters, unlike %s"
+                            .formatted(
+                                    ElectionLimits.MAX_PATH_LENGTH, ProblemText.quoted(path.get())),
+                    remedy);
+        }
+        if (kind == SystemSpec.Kind.REPLICATE) {
+            fields.refuse(
+                    "follow",
+                    "replicated data are on every server, so they cannot follow a leader",
+                    "Remove \"follow\" or \"type\".");
+        }
+        requireForFollow("no_quorum_policy", "stop", "a server without a lease has no leader");
+        requireForFollow("when_all_fail", "release", "only a fit leader has the data");
+        requireForFollow("failback", "auto", "the data go to each new leader at once");
+        return path;
+    }
+
+    private void requireForFollow(String key, String implied, String reason) {
+        if (fields.object()
+                .find(key)
+                .flatMap(Json::scalar)
+                .filter(it -> !it.equals(implied))
+                .isPresent()) {
+            fields.refuse(
+                    key,
+                    "with \"follow\", %s must be %s: %s".formatted(key, implied, reason),
+                    "Remove \"" + key + "\".");
+        }
     }
 
     private Duration failback() {

@@ -148,10 +148,16 @@ final class SystemsReader {
                         job && !fields.has("data")
                                 ? ImmutableList.of(new Json.TextNode(member.position(), name))
                                 : fields.items("data", "Write a list."));
+        if (fields.has("follow") && groups.stream().anyMatch(it -> !it.preferred().isEmpty())) {
+            fields.refuse(
+                    "follow",
+                    "data that follow a leader cannot prefer a server",
+                    "Remove \"prefer\" from the data of system " + name + ".");
+        }
         SystemSpec.NoQuorumPolicy policy =
                 fields.choice("no_quorum_policy", POLICIES)
                         .orElse(
-                                job || agentReader.isIpDriver()
+                                job || fields.has("follow") || agentReader.isIpDriver()
                                         ? SystemSpec.NoQuorumPolicy.STOP
                                         : SystemSpec.NoQuorumPolicy.FREEZE);
         Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));

@@ -22,6 +22,7 @@ import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.placement.Leadership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -241,9 +242,7 @@ final class ProblemFinder {
         // Without a quorum, all data may be on no server. One problem says that already.
         boolean isOutage = group.outage() != Outage.NONE && hasQuorum();
         if (isOutage && group.owners().isEmpty()) {
-            add(
-                    Problem.of(ProblemCode.NO_ELIGIBLE_SERVER, "nobody can hold " + describe(name))
-                            .withDatum(name));
+            add(unowned(name));
         }
         for (ServerId owner : group.owners()) {
             if (isOutage || (!group.holders().contains(owner) && isLacking(owner))) {
@@ -265,6 +264,33 @@ final class ProblemFinder {
                                 .withRemedy(cause.remedy()));
             }
         }
+    }
+
+    private Problem unowned(DatumName name) {
+        return agent.systems().stream()
+                .filter(spec -> spec.isFollower() && spec.name().equals(name.system()))
+                .findFirst()
+                .flatMap(
+                        spec ->
+                                spec.groupOf(name.datum())
+                                        .flatMap(
+                                                it ->
+                                                        Leadership.whyUnowned(
+                                                                spec, status.view(), it)))
+                .map(
+                        why ->
+                                problem(
+                                                ProblemCode.NO_ELIGIBLE_SERVER,
+                                                name,
+                                                "is on no server: " + why)
+                                        .withRemedy(
+                                                "Run a candidate on a fit server of the system. Stop a leader on any other server."))
+                .orElseGet(
+                        () ->
+                                Problem.of(
+                                                ProblemCode.NO_ELIGIBLE_SERVER,
+                                                "nobody can hold " + describe(name))
+                                        .withDatum(name));
     }
 
     /** Returns whether a server says that it lacks data. Its silence is another problem. */
@@ -350,6 +376,9 @@ final class ProblemFinder {
     }
 
     private void addHealth(ServerId server, String system, HealthCondition health) {
+        if (health.fitness() == Fitness.FIT) {
+            return; // The report only says whether the server has a followed lock.
+        }
         ProblemCode code =
                 health.fitness() == Fitness.WAITING
                         ? ProblemCode.FAILBACK_WAITING

@@ -52,6 +52,13 @@ class SupervisionReaderTest {
         'fence': 'flip/jobs'                        # must begin with the name
         'alive': 'up'                               # cannot be used together
         'failback': 'never'                         # auto, manual or a duration
+                    'follow': 7                                 # Write the path of an election
+                    'follow': '/my db'                          # 1 to 128 visible ASCII characters
+                    'follow': '/db', 'type': 'replicate'        # cannot follow a leader
+                    'follow': '/db', 'failback': 'manual'       # failback must be auto
+                    'follow': '/db', 'when_all_fail': 'keep'    # when_all_fail must be release
+                    'follow': '/db', 'no_quorum_policy': 'freeze'         # must be stop
+                    'follow': '/db', 'data': [{'id': 'x', 'prefer': 'a'}] # cannot prefer a server
         """)
     void aMistakeIsRefusedWithItsPlace(String keys, String words) {
         assertThat(Fixtures.problems(file(keys))).contains("error: $.cluster.system.s.", words);
@@ -59,6 +66,19 @@ class SupervisionReaderTest {
 
     private static Supervision read(String keys) {
         return Fixtures.clusterSpec(file(keys)).systems().values().asList().get(0).supervision();
+    }
+
+    @Test
+    void followImpliesStopAndRelease() {
+        String text =
+                file("'follow': '/db', 'alive': 'up', 'down': 'down', 'data': ['x']")
+                        .replace("\"run\": \"/bin/sleep 5\", ", "");
+
+        SystemSpec spec = Fixtures.clusterSpec(text).systems().values().asList().get(0);
+
+        assertThat(spec.supervision().follow()).hasValue("/db");
+        assertThat(spec.supervision().releasesWhenAllFail()).isTrue();
+        assertThat(spec.policy()).isEqualTo(SystemSpec.NoQuorumPolicy.STOP);
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param reason why the server is not fit; cut to {@link #MAX_REASON_BYTES}
  * @param standby whether the server leaves the data to the others, unless it is fitter than they
- *     are
+ *     are. For a system that follows an election: whether the server lacks the lock
  */
 public record HealthCondition(Fitness fitness, String reason, boolean standby) {
     /** Longest reason, in bytes of UTF-8. */
@@ -43,7 +43,7 @@ public record HealthCondition(Fitness fitness, String reason, boolean standby) {
     public String sentence(ServerId server, String system) {
         return server
                 + switch (fitness) {
-                    case FIT -> " is fit for ";
+                    case FIT -> standby ? " stands by for " : " is fit for ";
                     case FALLING -> " may become unfit for ";
                     case WAITING -> " waits for the failback of ";
                     case AVOIDED -> " is avoided for ";

@@ -77,6 +77,11 @@ public record SystemSpec(
         }
     }
 
+    /** Returns whether the data follow the leader of an election. */
+    public boolean isFollower() {
+        return supervision.follow().isPresent();
+    }
+
     /** Finds the group that has this name, or a datum with this id. */
     public Optional<DataGroup> groupOf(String datum) {
         return groups.stream()

@@ -43,8 +43,9 @@ public final class Placement {
     }
 
     private boolean mustRelease(ServerId server) {
-        return spec.supervision().releasesWhenAllFail()
-                && fitness(server).compareTo(Fitness.RISING) >= 0;
+        return Leadership.rulesOut(spec, view, server)
+                || (spec.supervision().releasesWhenAllFail()
+                        && fitness(server).compareTo(Fitness.RISING) >= 0);
     }
 
     private Fitness fitness(ServerId server) {
@@ -112,11 +113,19 @@ public final class Placement {
             return group.blockingConstraint(server)
                     .map(it -> it.drains(server.value()) ? "drained" : "banned");
         }
+        if (Leadership.rulesOut(spec, view, server)) {
+            return spec.supervision().follow().map(path -> "not the leader of " + path);
+        }
         return switch (view.fitness(server, spec.name())) {
             case UNFIT, RISING -> Optional.of("unfit");
             case AVOIDED -> Optional.of("avoided");
             case WAITING -> Optional.of("waiting for the failback");
-            case FIT, FALLING ->
+            case FIT ->
+                    view.isExcluded(server, spec.name(), group.name())
+                            ? Optional.of("excluded after a failure")
+                            : Optional.of("a standby")
+                                    .filter(it -> view.isStandby(server, spec.name()));
+            case FALLING ->
                     Optional.of("excluded after a failure")
                             .filter(
                                     it ->

@@ -1,0 +1,64 @@
+package flip.systems.placement;
+
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.SystemSpec;
+import java.util.Optional;
+
+/**
+ * Reads from a view where the leader is that a system follows.
+ *
+ * <p>Each server of such a system reports a {@link HealthCondition}, even while it is fit. The
+ * server with the lock is the one that does not stand by. That server also reports if it does not
+ * carry the system, so that all can say why the data are on no server.
+ *
+ * <p>Just after {@code follow} is configured, the reports are missing. Until a leader is known, a
+ * server without a report keeps its data, but acquires none.
+ */
+public final class Leadership {
+    private Leadership() {}
+
+    /** Returns whether the system follows a path whose lock the server has not reported. */
+    public static boolean lacksLock(SystemSpec spec, View view, ServerId server) {
+        return spec.isFollower() && !hasLock(spec, view, server);
+    }
+
+    /** Returns whether the plan must give the server nothing, because it does not lead. */
+    static boolean rulesOut(SystemSpec spec, View view, ServerId server) {
+        return lacksLock(spec, view, server)
+                && (view.isStandby(server, spec.name()) || leader(spec, view).isPresent());
+    }
+
+    /** Says why a group is on no server; empty if its system follows no path. */
+    public static Optional<String> whyUnowned(SystemSpec spec, View view, DataGroup group) {
+        return spec.supervision()
+                .follow()
+                .map(path -> "it follows " + path + ", " + describeLeader(spec, view, group));
+    }
+
+    private static String describeLeader(SystemSpec spec, View view, DataGroup group) {
+        Optional<ServerId> leader = leader(spec, view);
+        if (leader.isEmpty()) {
+            return "which has no leader";
+        }
+        ServerId server = leader.get();
+        String obstacle =
+                spec.servers().contains(server)
+                        ? "is " + Placement.obstacle(spec, view, server, group).orElse("not ready")
+                        : "does not carry system " + spec.name();
+        return "whose leader is on %s, but %s %s".formatted(server, server, obstacle);
+    }
+
+    private static Optional<ServerId> leader(SystemSpec spec, View view) {
+        return view.conditions().keySet().stream()
+                .filter(it -> hasLock(spec, view, it))
+                .findFirst();
+    }
+
+    private static boolean hasLock(SystemSpec spec, View view, ServerId server) {
+        HealthCondition report = view.conditionsOf(server).health().get(spec.name());
+        return report != null && !report.standby();
+    }
+}
