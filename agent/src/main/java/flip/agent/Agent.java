@@ -21,6 +21,7 @@ import flip.agent.disk.StateFileContent;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
+import flip.agent.election.ElectionService;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.http.AdminServer;
 import flip.agent.http.HttpListener;
@@ -94,6 +95,7 @@ final class Agent {
     private final DefaultAdminService adminService;
     private final StepRecorder stepRecorder = new StepRecorder();
     private final FatalErrorHandler broken;
+    private final ElectionService elections;
     private volatile Optional<AdminServer> admin = Optional.empty();
     private volatile Optional<HttpListener> http = Optional.empty();
 
@@ -138,6 +140,9 @@ final class Agent {
                         this::dump,
                         () -> admin.map(AdminServer::socket),
                         () -> halt(BROKEN));
+        this.elections =
+                new ElectionService(
+                        settings.self(), commandExecutor.configReconciler()::requestView, broken);
         agentShutdown.orElse(
                 EXIT_TIMEOUT,
                 () -> {
@@ -200,6 +205,7 @@ final class Agent {
                             commandExecutor.validator()::received,
                             stepRecorder,
                             events,
+                            elections.bridge(),
                             broken,
                             clusterSpec -> {
                                 agentShutdown.uses(clusterSpec);
@@ -210,6 +216,7 @@ final class Agent {
             try {
                 return live(file, group, nodeServices);
             } finally {
+                elections.close();
                 http.ifPresent(HttpListener::close);
                 admin.ifPresent(AdminServer::close);
                 if (!agentShutdown.atOnce().isDone()) {
@@ -283,6 +290,7 @@ final class Agent {
                 commandExecutor.configReconciler().nodeStarted();
                 agentShutdown.attach(running::submit);
                 if (admin.isEmpty()) {
+                    elections.listen(settings.elections(), settings.dataDir());
                     admin =
                             Optional.of(
                                     AdminServer.bind(adminSockets(), adminService, this::tokens));

@@ -50,6 +50,8 @@ class PackageDependenciesTest {
             hooks       -> script plugins config api telemetry
             health      -> hooks
             telemetry   -> api config
+            election    -> api config telemetry
+            runtime     -> election
             runtime     -> address api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
             control     -> metrics runtime api config config.json disk driver dump net script telemetry

@@ -52,6 +52,12 @@ public enum EventCode {
     SETTINGS_ROLLED_BACK(Severity.WARNING),
     JOB_FINISHED(Severity.INFO),
 
+    // Elections.
+    LEADER_ELECTED(Severity.INFO),
+    LEADER_DEPOSED(Severity.INFO),
+    LEADERS_CHANGED(Severity.INFO),
+    ELECTION_SOCKET_FAILED(Severity.WARNING),
+
     // Scripts, drivers and plugins.
     SCRIPT_RAN(Severity.INFO, Shown.IN_DETAILS),
     SCRIPT_FAILED(Severity.WARNING),

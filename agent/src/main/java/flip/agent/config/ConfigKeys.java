@@ -29,7 +29,8 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     "programs",
                     "plugins_dir",
                     "bind",
-                    "admin");
+                    "admin",
+                    "elections");
 
     /** Keys of the whole cluster, the same on every server. */
     static final ImmutableSortedSet<String> SHARED =
@@ -113,6 +114,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     "admin",
                     ImmutableSortedSet.of("socket", "http"),
                     ImmutableSortedSet.of("group"));
+    static final ConfigKeys ELECTIONS = keys("elections", "socket");
     static final ConfigKeys HTTP =
             keys("admin.http", "ip", "port", "token_file", "read_token_file", "tls");
     static final ConfigKeys TLS = keys("admin.http.tls", "cert_file", "key_file");

@@ -242,8 +242,12 @@ public final class ConfigurationFile {
         Path socket =
                 own.adminSocket().orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone));
         if (!dataDir.equals(socket.getParent())) {
-            safety.checkSocket(socket);
+            safety.checkSocket(socket, "admin", "management", "/run/flip");
         }
+        own.electionSocket()
+                .filter(it -> !dataDir.equals(it.getParent()))
+                .ifPresent(
+                        it -> safety.checkSocket(it, "elections", "election", "/run/flip-elect"));
         file.path("key_file", FileAccess.folderOf(path)).ifPresent(safety::checkKeyFile);
         if (errors.isEmpty()) {
             safety.checkPrograms(own.scriptsDirs());
@@ -259,6 +263,10 @@ public final class ConfigurationFile {
                 own.bind().map(ImmutableList::of).orElse(here.hosts()),
                 socket,
                 own.http(),
+                new ElectionSettings(
+                        own.electionSocket()
+                                .orElseGet(() -> DefaultPaths.electionSocket(dataDir, self, alone)),
+                        own.electionSocket().isPresent()),
                 DocumentDraft.first(clusterSpec),
                 safety.problems(clusterSpec.configuration().roster().servers(), own.bind()),
                 ImmutableList.copyOf(errors),

@@ -87,6 +87,13 @@ public final class DefaultPaths {
                 : dataDir.resolve("flip.sock");
     }
 
+    static Path electionSocket(Path dataDir, ServerId self, boolean alone) {
+        String name = alone ? "socket" : fileName(self.value()) + ".sock";
+        return canBeWritten(ElectionSettings.SYSTEM_FOLDER)
+                ? ElectionSettings.SYSTEM_FOLDER.resolve(name)
+                : ElectionSettings.fallbackSocket(dataDir);
+    }
+
     /**
      * Default folders of scripts, in this order: beside the file, as in {@code /etc/flip}; beside
      * its folder, as in a source tree; then those of the system. Folders of any third user are not

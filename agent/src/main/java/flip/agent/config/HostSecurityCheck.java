@@ -60,16 +60,20 @@ final class HostSecurityCheck {
     /**
      * Even in a sticky folder, another user could make the socket first, and answer for the agent.
      */
-    void checkSocket(Path socket) {
+    void checkSocket(Path socket, String key, String kind, String usualFolder) {
         FileAccess.openPart(FileAccess.folderOf(socket), path)
                 .ifPresent(
                         open ->
                                 file.problems()
                                         .unsafe(
-                                                place("admin"),
-                                                "other users can replace the management socket through "
+                                                place(key),
+                                                "other users can replace the "
+                                                        + kind
+                                                        + " socket through "
                                                         + open,
-                                                "Use a folder that only the agent may write, such as /run/flip with mode 750."));
+                                                "Use a folder that only the agent may write, such as "
+                                                        + usualFolder
+                                                        + " with mode 750."));
     }
 
     void checkPrograms(ScriptsDirs offered) {

@@ -48,7 +48,8 @@ final class LocalSettingsReader {
             Path pluginsDir,
             Optional<String> bind,
             Optional<Path> adminSocket,
-            Optional<HttpSettings> http) {}
+            Optional<HttpSettings> http,
+            Optional<Path> electionSocket) {}
 
     Own read() {
         ScriptsDirs dirs = scriptsDirs();
@@ -64,8 +65,12 @@ final class LocalSettingsReader {
                 new ScriptsDirs(dirs.folders(), dirs.owners(), programs()),
                 file.path("plugins_dir", folder).orElse(folder.resolve("plugins")),
                 bind(),
-                admin.flatMap(this::adminSocket),
-                admin.flatMap(this::http));
+                admin.flatMap(it -> socket(it, "admin", "management")),
+                admin.flatMap(this::http),
+                file.object()
+                        .find("elections")
+                        .flatMap(it -> JsonFields.of(it, ConfigKeys.ELECTIONS, file.problems()))
+                        .flatMap(it -> socket(it, "elections", "election")));
     }
 
     private Optional<String> bind() {
@@ -134,14 +139,16 @@ final class LocalSettingsReader {
                 .map(it -> HttpSettings.read(it, folder));
     }
 
-    private Optional<Path> adminSocket(JsonFields admin) {
-        Optional<Path> socket = admin.path("socket", folder);
+    private Optional<Path> socket(JsonFields section, String key, String kind) {
+        Optional<Path> socket = section.path("socket", folder);
         if (socket.isPresent()
                 && socket.get().toString().getBytes(StandardCharsets.UTF_8).length
                         > Settings.MAX_SOCKET_BYTES) {
             file.refuse(
-                    "admin",
-                    "the path of the management socket may have at most "
+                    key,
+                    "the path of the "
+                            + kind
+                            + " socket may have at most "
                             + Settings.MAX_SOCKET_BYTES
                             + " bytes, but this one is longer: "
                             + socket.get(),

@@ -24,6 +24,7 @@ public final class RestartKeys {
         keys.put("plugins_dir", Settings::pluginsDir);
         keys.put("admin.socket", Settings::adminSocket);
         keys.put("admin.http", Settings::http);
+        keys.put("elections.socket", settings -> settings.elections().socket());
         boolean moved = !server(running).hosts().equals(server(read).hosts());
         // An agent opens further addresses while it runs.
         if (!moved || Collections.disjoint(running.bindHosts(), read.bindHosts())) {

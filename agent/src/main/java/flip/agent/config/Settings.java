@@ -3,6 +3,7 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.agent.config.json.Problem;
+import flip.agent.os.SocketFile;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
@@ -24,6 +25,7 @@ import org.slf4j.event.Level;
  * @param bindHosts addresses on which to listen, or a name of this host
  * @param adminSocket path of the management socket
  * @param http where to serve the API over TCP; empty for nowhere
+ * @param elections where programs take part in elections
  * @param clusterSpec the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
  * @param fileErrors why the file is refused. If there are any, {@code clusterSpec} is not from the
@@ -41,15 +43,13 @@ public record Settings(
         ImmutableList<String> bindHosts,
         Path adminSocket,
         Optional<HttpSettings> http,
+        ElectionSettings elections,
         ClusterSpec clusterSpec,
         ImmutableList<Problem> warnings,
         ImmutableList<Problem> fileErrors,
         ImmutableSet<Program> programsInFile) {
-    /**
-     * Longest path of a socket. The kernel has room for 107 bytes, and the path under which a
-     * socket is created may be longer.
-     */
-    public static final int MAX_SOCKET_BYTES = 100;
+    /** Longest path of a socket. */
+    public static final int MAX_SOCKET_BYTES = SocketFile.MAX_PATH_BYTES;
 
     /**
      * The first of {@code bindHosts} that this host has now, or else the first. One path is enough

@@ -61,6 +61,7 @@ public final class ConfigReconciler implements AutoCloseable {
 
     private final ConstraintTimers constraintTimers = new ConstraintTimers();
     private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final AtomicBoolean isViewRequested = new AtomicBoolean();
     private final AtomicReference<Read> waiting = new AtomicReference<>();
     private volatile ClusterSpec latest;
     private Future<?> next = CompletableFuture.completedFuture(null);
@@ -112,6 +113,12 @@ public final class ConfigReconciler implements AutoCloseable {
     /** Takes the latest file again, for a node that may be in another cluster. This never waits. */
     public void nodeStarted() {
         waiting.set(new Read(latest, true));
+        scheduleReconcile();
+    }
+
+    /** Tries once to begin a new epoch, by proposing an unchanged document. This never waits. */
+    public void requestView() {
+        isViewRequested.set(true);
         scheduleReconcile();
     }
 
@@ -178,6 +185,9 @@ public final class ConfigReconciler implements AutoCloseable {
         }
         boolean hasKeys = keys.follow(agreed);
         Optional<Duration> untilOrdersEnd = endOrders(agreed);
+        if (isViewRequested.getAndSet(false)) {
+            proposeUnchanged(agreed);
+        }
         if (!hasKeys || waiting.get() != null) {
             return Optional.of(RETRY_DELAY);
         }
@@ -312,6 +322,19 @@ public final class ConfigReconciler implements AutoCloseable {
                             .build("the agent of " + host.self(), summary));
         } catch (CommandException e) {
             log.debug("an order is ended later: {}", e.getMessage());
+        }
+    }
+
+    private void proposeUnchanged(Agreed agreed) {
+        try {
+            proposals.propose(
+                    agreed,
+                    DocumentDraft.unchanged(
+                            agreed.clusterSpec(),
+                            "the agent of " + host.self(),
+                            "nothing changes, but elections get new tokens"));
+        } catch (CommandException e) {
+            log.debug("elections will ask for a view again: {}", e.getMessage());
         }
     }
 

@@ -2,14 +2,16 @@ package flip.agent.http;
 
 import flip.agent.api.AdminService;
 import flip.agent.api.Tokens;
+import flip.agent.os.SocketFile;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,16 +26,12 @@ public final class AdminServer implements AutoCloseable {
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(5);
     private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
 
-    private final Path socket;
-    private final Object socketFileId;
+    private final SocketFile file;
     private final EventLoopGroup group;
-    private final Channel listening;
 
-    private AdminServer(Path socket, Object socketFileId, EventLoopGroup group, Channel listening) {
-        this.socket = socket;
-        this.socketFileId = socketFileId;
+    private AdminServer(SocketFile file, EventLoopGroup group) {
+        this.file = file;
         this.group = group;
-        this.listening = listening;
     }
 
     /**
@@ -41,19 +39,18 @@ public final class AdminServer implements AutoCloseable {
      * last path is trusted: it is in data_dir, which has checks of its own.
      */
     public static AdminServer bind(List<Path> sockets, AdminService source, Supplier<Tokens> tokens)
-            throws AdminBindException {
-        AdminBindException refused =
-                new AdminBindException("no path is set for the management socket");
+            throws IOException {
+        IOException refused = new IOException("no path is set for the management socket");
         for (int at = 0; at < sockets.size(); at++) {
             Path socket = sockets.get(at);
             try {
-                AdminSocket.prepare(socket, sockets.get(sockets.size() - 1).toAbsolutePath());
-                AdminServer server = listen(socket, Connections.ofSocket(source, tokens));
+                Path trusted = sockets.get(sockets.size() - 1).toAbsolutePath();
+                AdminServer server = listen(socket, trusted, Connections.ofSocket(source, tokens));
                 if (at > 0) {
                     log.info("{}; meanwhile {} is used", refused.getMessage(), socket);
                 }
                 return server;
-            } catch (AdminBindException e) {
+            } catch (IOException e) {
                 refused = e;
             }
         }
@@ -61,65 +58,56 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Listens at this path. */
-    public static AdminServer bind(Path socket, AdminService source) throws AdminBindException {
+    public static AdminServer bind(Path socket, AdminService source) throws IOException {
         return bind(List.of(socket), source, () -> Tokens.NONE);
     }
 
-    private static AdminServer listen(Path socket, Connections connections)
-            throws AdminBindException {
+    private static AdminServer listen(Path socket, Path trusted, Connections connections)
+            throws IOException {
         EventLoopGroup group = Connections.newEventLoop("flip-admin");
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(group)
                         .channel(NioServerDomainSocketChannel.class)
                         .childHandler(connections);
-        boolean done = false;
         try {
-            Path privatePath = AdminSocket.privatePath(socket);
-            AdminServer server;
-            try {
-                Channel listening = listening(bootstrap, privatePath, socket);
-                Object socketFileId = AdminSocket.publish(privatePath, socket);
-                server = new AdminServer(socket, socketFileId, group, listening);
-            } finally {
-                AdminSocket.removePrivate(privatePath);
-            }
-            done = true;
-            return server;
-        } finally {
-            if (!done) {
-                shutDown(group);
-            }
+            return new AdminServer(
+                    SocketFile.create(socket, trusted, path -> bindForOwner(bootstrap, path)),
+                    group);
+        } catch (IOException e) {
+            shutDown(group);
+            throw new IOException(
+                    "cannot make the management socket %s: %s; set admin.socket to another path"
+                            .formatted(socket, e.getMessage()),
+                    e);
         }
     }
 
-    private static Channel listening(ServerBootstrap bootstrap, Path privatePath, Path socket)
-            throws AdminBindException {
-        ChannelFuture binding = bootstrap.bind(UnixDomainSocketAddress.of(privatePath));
+    private static void bindForOwner(ServerBootstrap bootstrap, Path path) throws IOException {
+        ChannelFuture binding = bootstrap.bind(UnixDomainSocketAddress.of(path));
         if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())) {
-            throw AdminSocket.refused(socket, "no answer within " + BIND_TIMEOUT);
+            throw new IOException("no answer within " + BIND_TIMEOUT);
         }
         if (binding.cause() != null) {
-            throw AdminSocket.refused(socket, String.valueOf(binding.cause().getMessage()));
+            throw new IOException(binding.cause().getMessage(), binding.cause());
         }
-        return binding.channel();
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
     }
 
     /** Path of the socket. */
     public Path socket() {
-        return socket;
+        return file.path();
     }
 
-    /** Stops listening, and removes the socket. */
+    /** Removes the socket, and stops listening. */
     @Override
     public void close() {
-        listening.close().awaitUninterruptibly(BIND_TIMEOUT.toMillis());
-        shutDown(group);
         try {
-            AdminSocket.remove(socket, socketFileId);
+            file.remove();
         } catch (IOException e) {
-            log.warn("cannot remove the management socket {}: {}", socket, e.getMessage());
+            log.warn("cannot remove the management socket {}: {}", socket(), e.getMessage());
         }
+        shutDown(group);
     }
 
     // Nobody waits for the thread: it is a daemon.

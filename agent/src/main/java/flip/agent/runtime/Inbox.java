@@ -46,6 +46,8 @@ final class Inbox {
     // Only on the event loop.
     private final Queue<Event> events = new ArrayDeque<>();
     private final List<Event.Report> checks = new ArrayList<>();
+    private final List<Runnable> deferred = new ArrayList<>();
+    private int waitingDriverEnds;
     private int activeRuns;
     private boolean isPlanned;
 
@@ -78,7 +80,19 @@ final class Inbox {
         pass(takeChecks());
     }
 
+    /** Runs a task as soon as no end of a driver waits for the node. Only on the event loop. */
+    void afterDriverEnds(Runnable task) {
+        if (waitingDriverEnds == 0) {
+            task.run();
+        } else {
+            deferred.add(task);
+        }
+    }
+
     private void arrived(Event event) {
+        if (event instanceof Event.DriverEnded) {
+            waitingDriverEnds++;
+        }
         if (event instanceof Event.Checked || event instanceof Event.Probed) {
             checks.add((Event.Report) event);
         } else {
@@ -108,7 +122,12 @@ final class Inbox {
         pass(batch);
         while (!events.isEmpty() && !(events.peek() instanceof Event.Report)) {
             passChecks();
-            node.accept(events.remove());
+            Event event = events.remove();
+            node.accept(event);
+            if (event instanceof Event.DriverEnded && --waitingDriverEnds == 0) {
+                deferred.forEach(Runnable::run);
+                deferred.clear();
+            }
         }
         isPlanned = false;
         if (!events.isEmpty() || !checks.isEmpty()) {

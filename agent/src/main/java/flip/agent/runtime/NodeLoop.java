@@ -1,10 +1,12 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.address.DuplicateAddressDetector;
 import flip.agent.address.HostMonitor;
 import flip.agent.config.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
+import flip.agent.election.NodeBridge;
 import flip.agent.health.HealthChecks;
 import flip.agent.hooks.HookContext;
 import flip.agent.hooks.Hooks;
@@ -30,6 +32,8 @@ import flip.systems.RunOutcome;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.election.NodeState;
+import flip.systems.election.PacketCodec;
 import flip.systems.placement.Plan;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
@@ -52,6 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeLoop implements World {
     private static final Logger log = LoggerFactory.getLogger(NodeLoop.class);
 
+    private final ServerId self;
     private final Node node;
     private final EventLoop loop;
     private final AgentClock clock;
@@ -82,6 +87,9 @@ public final class NodeLoop implements World {
     /** Cluster spec in force; that of the file until a view and its configuration are known. */
     private ClusterSpec clusterSpec;
 
+    /** State that the elections were told last. */
+    private NodeState electionState = NodeState.NONE;
+
     private boolean isInForce;
     private boolean over;
     private volatile Optional<HostMonitor> hostMonitor = Optional.empty();
@@ -104,6 +112,7 @@ public final class NodeLoop implements World {
             ServerAddresses addresses,
             StateFile stateFile,
             NodeServices nodeServices) {
+        this.self = settings.self();
         this.node = node;
         this.loop = loop;
         this.timer = new NodeTimer(loop, clock, () -> guarded(this::tick));
@@ -155,6 +164,7 @@ public final class NodeLoop implements World {
         execute(
                 () -> {
                     endpoint = Optional.of(bound);
+                    nodeServices.elections().attach(new ElectionAccess());
                     nodeServices.watch().setEventListener(this::submit);
 
                     refreshClusterSpec(); // A view may have been agreed before a restart.
@@ -180,6 +190,10 @@ public final class NodeLoop implements World {
 
     /** Takes a payload from the network. Only on the event loop. */
     void received(InetSocketAddress from, PayloadReceiver.Transport way, byte[] payload) {
+        if (way == PayloadReceiver.Transport.DATAGRAM && PacketCodec.isPacket(payload)) {
+            nodeServices.elections().received(payload);
+            return;
+        }
         guarded(
                 () -> {
                     try {
@@ -283,6 +297,7 @@ public final class NodeLoop implements World {
         snapshots.stop();
         health.stop();
         clockJumpDetector.close();
+        publishElectionState();
     }
 
     /** The port. The node takes no step before there is one. */
@@ -319,17 +334,28 @@ public final class NodeLoop implements World {
         watchAdapter.renew();
         plan = node.plan();
         wake();
+        publishElectionState();
         return true;
     }
 
-    /** Ends all leases if the clock has stood still while time went on. */
-    private void compareClocks() {
+    private void publishElectionState() {
+        NodeState state = over ? NodeState.NONE : node.electionState(clock.now());
+        if (!state.equals(electionState)) {
+            electionState = state;
+            nodeServices.elections().stateChanged(state);
+        }
+    }
+
+    /** Ends all leases if the clock has stood still while time went on. Returns whether it has. */
+    private boolean compareClocks() {
         long guardNanos = clusterSpec.configuration().timing().guard().toNanos();
         if (clock.wallRanAhead(Duration.ofNanos(guardNanos / 2))) {
             // This may be a copy of a virtual machine, or one that was reset.
             bound().renewSalt();
             step(new Event.ClockJumped());
+            return true;
         }
+        return false;
     }
 
     private void step(Event event) {
@@ -521,6 +547,41 @@ public final class NodeLoop implements World {
             watchAdapter.ended(end.run(), end.runOutcome());
             slowReleases.ended(end.run(), end.runOutcome());
             hooks.ended(end.run(), end.runOutcome());
+        }
+    }
+
+    /** Calls of the elections. */
+    private final class ElectionAccess implements NodeBridge.NodeAccess {
+        @Override
+        public void execute(Runnable task) {
+            NodeLoop.this.execute(task);
+        }
+
+        @Override
+        public void refreshState(Runnable done) {
+            // E1: a driver that has ended sends the last will, so the lease may be void.
+            inbox.afterDriverEnds(
+                    () ->
+                            guarded(
+                                    () -> {
+                                        if (!over && compareClocks()) {
+                                            dispatch(new Event.Ticked());
+                                        }
+                                        publishElectionState();
+                                        done.run();
+                                    }));
+        }
+
+        @Override
+        public void send(ServerId to, byte[] packet) {
+            if (!over) {
+                addresses.send(bound(), self, to, packet);
+            }
+        }
+
+        @Override
+        public void locksChanged(ImmutableSortedSet<String> paths) {
+            dispatch(new Event.LocksChanged(paths));
         }
     }
 }

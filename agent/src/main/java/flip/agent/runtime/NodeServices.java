@@ -4,6 +4,7 @@ import flip.agent.address.AddressWatch;
 import flip.agent.config.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
+import flip.agent.election.NodeBridge;
 import flip.agent.hooks.HookContext;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.plugins.Plugins;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
  * @param validator takes the messages about validation; must not block
  * @param stepRecorder of the node
  * @param journal keeps the failovers
+ * @param elections takes the state of the node, and the packets of elections
  * @param broken gets the cause when an invariant is broken; does not return
  * @param agreed gets each cluster spec under which data may be held here
  */
@@ -45,6 +47,7 @@ public record NodeServices(
         BiConsumer<ServerId, Message.Body> validator,
         StepRecorder stepRecorder,
         EventJournal journal,
+        NodeBridge elections,
         Consumer<Throwable> broken,
         Consumer<ClusterSpec> agreed) {
     /** What checks and hooks need of one node. */

@@ -3,8 +3,8 @@
  * drivers.
  *
  * <p>May use the core, {@code os}, {@code api}, {@code telemetry}, {@code address}, {@code config},
- * {@code disk}, {@code driver}, {@code dump}, {@code health}, {@code hooks}, {@code net}, {@code
- * plugins} and {@code script}.
+ * {@code disk}, {@code driver}, {@code dump}, {@code election}, {@code health}, {@code hooks},
+ * {@code net}, {@code plugins} and {@code script}.
  */
 @NullMarked
 package flip.agent.runtime;

@@ -7,8 +7,8 @@ import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
 import flip.agent.api.Severity;
-import flip.agent.http.AdminBindException;
 import flip.agent.http.AdminServer;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -53,26 +53,26 @@ class EventsCommandTest {
     }
 
     @Test
-    void sinceLeavesOutWhatIsOlder() throws AdminBindException {
+    void sinceLeavesOutWhatIsOlder() throws IOException {
         assertThat(lines("--since", "1h")).singleElement().asString().endsWith(RECENT.message());
     }
 
     @Test
-    void jsonHasOneEventInEachLine() throws AdminBindException {
+    void jsonHasOneEventInEachLine() throws IOException {
         assertThat(lines("--json"))
                 .map(line -> new Gson().fromJson(line, EventRecord.class))
                 .containsExactly(OLD, RECENT);
     }
 
     @Test
-    void followShowsLaterEventsOnceAndEndsWithItsReader() throws AdminBindException {
+    void followShowsLaterEventsOnceAndEndsWithItsReader() throws IOException {
         assertThat(lines("--follow", "--json"))
                 .map(line -> new Gson().fromJson(line, EventRecord.class))
                 .containsExactly(OLD, RECENT, LATER);
     }
 
     /** Runs the command for a reader that leaves after the last event. */
-    private List<String> lines(String... options) throws AdminBindException {
+    private List<String> lines(String... options) throws IOException {
         StringWriter text = new StringWriter();
         PrintWriter out =
                 new PrintWriter(text) {

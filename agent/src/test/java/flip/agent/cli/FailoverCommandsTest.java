@@ -11,8 +11,8 @@ import flip.agent.api.FakeAgent;
 import flip.agent.api.Reports;
 import flip.agent.api.Severity;
 import flip.agent.api.StatusReport;
-import flip.agent.http.AdminBindException;
 import flip.agent.http.AdminServer;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ class FailoverCommandsTest {
     }
 
     @Test
-    void whyMarksEstimatesAndNamesTheSetting() throws AdminBindException {
+    void whyMarksEstimatesAndNamesTheSetting() throws IOException {
         assertThat(run("why --id 1"))
                 .containsSubsequence(
                         "10.0.0.1 and 1 more moved from a to b",
@@ -103,7 +103,7 @@ class FailoverCommandsTest {
     }
 
     @Test
-    void whyPointsFromAFailbackToTheFailure() throws AdminBindException {
+    void whyPointsFromAFailbackToTheFailure() throws IOException {
         assertThat(run("why")).startsWith("Failover 2:").contains("flip why --id 1");
     }
 
@@ -120,11 +120,11 @@ class FailoverCommandsTest {
         "events --since 1h --until 2h, swap them",
         "why --server c, the numbers 1 to 2"
     })
-    void optionsSelect(String command, String expected) throws AdminBindException {
+    void optionsSelect(String command, String expected) throws IOException {
         assertThat(run(command)).contains(expected).hasLineCount(1);
     }
 
-    private String run(String command) throws AdminBindException {
+    private String run(String command) throws IOException {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
         try (AdminServer server = AdminServer.bind(folder.resolve("flip.sock"), new History())) {

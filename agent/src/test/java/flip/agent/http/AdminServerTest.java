@@ -258,7 +258,7 @@ class AdminServerTest {
         Path socket = bind(folder.resolve("flip.sock"), Health.HEALTHY).socket();
 
         assertThatThrownBy(() -> bind(socket, Health.DEGRADED))
-                .isInstanceOf(AdminBindException.class)
+                .isInstanceOf(IOException.class)
                 .hasMessageContaining("another agent uses it")
                 .hasMessageContaining("set admin.socket");
         assertThat(get(socket, "/health")).contains("healthy");
@@ -302,7 +302,7 @@ class AdminServerTest {
         assertThat(server.socket()).doesNotExist();
     }
 
-    private AdminServer bind(Path socket, Health health) throws AdminBindException {
+    private AdminServer bind(Path socket, Health health) throws IOException {
         AdminServer server = AdminServer.bind(socket, new Fixed(health));
         servers.add(server);
         return server;

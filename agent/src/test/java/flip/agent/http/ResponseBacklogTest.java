@@ -36,8 +36,7 @@ class ResponseBacklogTest {
             };
 
     @Test
-    void theLimitIsForAllConnectionsTogether(@TempDir Path folder)
-            throws IOException, AdminBindException {
+    void theLimitIsForAllConnectionsTogether(@TempDir Path folder) throws IOException {
         List<SocketChannel> clients = new ArrayList<>();
         try (AdminServer server = AdminServer.bind(folder.resolve("flip.sock"), agent);
                 Closer closer = Closer.create()) {

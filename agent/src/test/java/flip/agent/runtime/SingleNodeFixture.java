@@ -3,6 +3,7 @@ package flip.agent.runtime;
 import flip.agent.address.AddressWatch;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
+import flip.agent.config.ElectionSettings;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
@@ -13,6 +14,7 @@ import flip.agent.control.HostValidator;
 import flip.agent.disk.StateFile;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
+import flip.agent.election.ElectionService;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.net.FreePort;
 import flip.agent.plugins.Plugins;
@@ -116,6 +118,8 @@ public final class SingleNodeFixture {
         try (StateFile file = StateFile.open(folder.resolve("data"));
                 ScriptRunner runner = new ScriptRunner(scripts);
                 EventJournal journal = new EventJournal(folder.resolve("data"));
+                ElectionService elections =
+                        new ElectionService(settings.self(), () -> {}, broken::add);
                 DriverRegistry drivers =
                         new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
                 AddressWatch watch =
@@ -133,6 +137,7 @@ public final class SingleNodeFixture {
                             (from, body) -> {},
                             stepRecorder,
                             journal,
+                            elections.bridge(),
                             broken::add,
                             clusterSpec -> {
                                 agreed.add(clusterSpec);
@@ -141,11 +146,16 @@ public final class SingleNodeFixture {
             try (RunningNode running =
                     new RunningNode(settings, file, group, clock, nodeServices)) {
                 link.attach(running);
+                elections.listen(new ElectionSettings(electionSocket(), true), folder);
                 what.accept(running);
             }
         } finally {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
+    }
+
+    Path electionSocket() {
+        return folder.resolve("elect.sock");
     }
 
     public Path file() {

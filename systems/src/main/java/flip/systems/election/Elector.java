@@ -181,6 +181,11 @@ public final class Elector {
         return own.isPresent() ? Moment.earlier(wake, own.get().coordinator().wakeAt()) : wake;
     }
 
+    /** Returns the smallest ttl of a connection, or the default if it has no candidate. */
+    public Duration ttl(long connection) {
+        return sessions.ttl(connection).orElse(ElectionLimits.DEFAULT_TTL);
+    }
+
     /** Copies the state for operators. That takes longer with more paths. */
     public ElectionStatus status(Moment now) {
         Map<ServerId, Duration> awaited = new TreeMap<>(transport.unacknowledged(now));

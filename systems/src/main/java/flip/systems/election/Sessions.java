@@ -231,6 +231,11 @@ final class Sessions {
                 .forEach(it -> locks.remove(now, it, freeAt, reason));
     }
 
+    Optional<Duration> ttl(long connection) {
+        return Optional.ofNullable(sessions.get(connection))
+                .flatMap(session -> session.ttls.stream().findFirst());
+    }
+
     int size() {
         return sessions.size();
     }

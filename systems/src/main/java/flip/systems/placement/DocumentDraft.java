@@ -199,6 +199,19 @@ public final class DocumentDraft {
     }
 
     /**
+     * Returns a document under the next number, with the same settings, orders and preference
+     * lists.
+     */
+    public static ClusterSpec unchanged(ClusterSpec inForce, String author, String summary) {
+        Revision former = inForce.revision();
+        return Document.of(
+                inForce,
+                inForce.configuration().version() + 1,
+                new Revision(author, summary, former.constraints(), former.keyIds()),
+                (spec, group) -> group.preferenceList());
+    }
+
+    /**
      * The start and the end of a drill keep all stand-ins, so that the group returns to its owner.
      */
     private boolean isOnlyDrill() {

@@ -70,6 +70,9 @@ final class DemoConfig {
         own.addProperty("id", SERVERS.get(server));
         own.addProperty("data_dir", folder.resolve("data").toString());
         own.add("admin", admin);
+        JsonObject elections = new JsonObject();
+        elections.addProperty("socket", folder.resolve("elect").toString());
+        own.add("elections", elections);
         return own.toString();
     }
 }

@@ -1,7 +1,5 @@
-package flip.agent.http;
+package flip.agent.os;
 
-import flip.agent.config.Settings;
-import flip.agent.os.FileAccess;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -13,44 +11,86 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/** The file of the management socket: where it may be, and whether another agent uses it. */
-final class AdminSocket {
+/**
+ * The file of a Unix socket on which this agent listens. It never replaces that of a running agent.
+ */
+public final class SocketFile {
+    /**
+     * Longest path. The kernel has room for 107 bytes, and the path under which a socket is created
+     * may be longer.
+     */
+    public static final int MAX_PATH_BYTES = 100;
+
     private static final String PRIVATE_NAME = "s";
 
-    private AdminSocket() {}
+    /** Binds a listener, and sets the permissions of its file. */
+    @FunctionalInterface
+    public interface Binder {
+        void bind(Path privatePath) throws IOException;
+    }
+
+    private final Path path;
+
+    /** Tells this socket from a later one at the same path. */
+    private final Object fileId;
+
+    private SocketFile(Path path, Object fileId) {
+        this.path = path;
+        this.fileId = fileId;
+    }
 
     /**
-     * Creates the folder, and removes the socket of an agent that was killed.
+     * Creates a socket and its folder. The socket appears at its path only after the binder has set
+     * its permissions.
      *
      * @param trusted an absolute path. The folders on the way to it are not checked
+     * @throws IOException with the reason as a clause for the operator
      */
-    static void prepare(Path socket, Path trusted) throws AdminBindException {
-        if (socket.toString().getBytes(StandardCharsets.UTF_8).length > Settings.MAX_SOCKET_BYTES) {
-            throw new AdminBindException(
-                    "the path "
-                            + socket
-                            + " is too long for the management socket; set admin.socket to one of"
-                            + " at most "
-                            + Settings.MAX_SOCKET_BYTES
-                            + " bytes");
+    public static SocketFile create(Path socket, Path trusted, Binder binder) throws IOException {
+        try {
+            prepare(socket, trusted);
+            Path privatePath = privatePath(socket);
+            try {
+                binder.bind(privatePath);
+                SocketFile file = new SocketFile(socket, fileId(privatePath));
+                publish(privatePath, socket);
+                return file;
+            } finally {
+                Files.deleteIfExists(privatePath);
+                Files.delete(FileAccess.folderOf(privatePath));
+            }
+        } catch (IOException e) {
+            throw new IOException(reason(e), e);
+        }
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Removes the socket, unless another agent has put its own there. */
+    public void remove() throws IOException {
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && fileId(path).equals(fileId)) {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    /** Creates the folder, and removes the socket of an agent that was killed. */
+    static void prepare(Path socket, Path trusted) throws IOException {
+        if (socket.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
+            throw new IOException(
+                    "the path is too long, with more than " + MAX_PATH_BYTES + " bytes");
         }
         Path folder = Optional.ofNullable(socket.toAbsolutePath().getParent()).orElse(socket);
-        try {
-            makeFolder(folder, trusted);
-            if (!Files.isWritable(folder)) {
-                throw refused(socket, "the folder " + folder + " cannot be written by this user");
-            }
-            removeStale(socket);
-        } catch (AdminBindException e) {
-            throw e;
-        } catch (IOException e) {
-            throw refused(socket, reason(e));
+        makeFolder(folder, trusted);
+        if (!Files.isWritable(folder)) {
+            throw new IOException("the folder " + folder + " cannot be written by this user");
         }
+        removeStale(socket);
     }
 
     /**
@@ -88,57 +128,26 @@ final class AdminSocket {
      * Creates a private folder beside the socket. A new socket may be opened by everybody, so it is
      * made there, where nobody else gets at it.
      */
-    static Path privatePath(Path socket) throws AdminBindException {
+    static Path privatePath(Path socket) throws IOException {
         Path folder =
                 socket.toAbsolutePath()
                         .resolveSibling("." + Long.toString(ProcessHandle.current().pid(), 36));
-        try {
-            // A killed agent with the same process id may have left them.
-            if (isOwnFolder(folder)) {
-                Files.deleteIfExists(folder.resolve(PRIVATE_NAME));
-            }
-            Files.deleteIfExists(folder);
-            Files.createDirectory(
-                    folder,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
-            return folder.resolve(PRIVATE_NAME);
-        } catch (IOException e) {
-            throw refused(socket, reason(e));
+        // A killed agent with the same process id may have left them.
+        if (isOwnFolder(folder)) {
+            Files.deleteIfExists(folder.resolve(PRIVATE_NAME));
         }
+        Files.deleteIfExists(folder);
+        Files.createDirectory(
+                folder,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        return folder.resolve(PRIVATE_NAME);
     }
 
-    /**
-     * Moves the socket to its final path, once only its owner may open it.
-     *
-     * @return an id that tells this socket from a later one at the same path
-     */
-    static Object publish(Path privatePath, Path socket) throws AdminBindException {
+    private static void publish(Path privatePath, Path socket) throws IOException {
         try {
-            Files.setPosixFilePermissions(
-                    privatePath, PosixFilePermissions.fromString("rw-------"));
-            Object fileId = fileId(privatePath);
-            Files.move(privatePath, socket, StandardCopyOption.ATOMIC_MOVE);
-            return fileId;
-        } catch (IOException e) {
-            throw refused(socket, reason(e));
-        }
-    }
-
-    /** Removes the private folder and what may be left in it. */
-    static void removePrivate(Path privatePath) throws AdminBindException {
-        try {
-            Files.deleteIfExists(privatePath);
-            Files.delete(privatePath.toAbsolutePath().getParent());
-        } catch (IOException e) {
-            throw refused(privatePath, reason(e));
-        }
-    }
-
-    /** Removes the socket, unless another agent has put its own there. */
-    static void remove(Path socket, Object fileId) throws IOException {
-        if (Files.exists(socket, LinkOption.NOFOLLOW_LINKS) && fileId(socket).equals(fileId)) {
-            Files.deleteIfExists(socket);
+            Files.move(privatePath, socket);
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException("another agent has just taken it", e);
         }
     }
 
@@ -150,7 +159,7 @@ final class AdminSocket {
     }
 
     /** Tells whether an agent listens there, even one that is too busy to answer now. */
-    static boolean isAnswered(Path socket) {
+    private static boolean isAnswered(Path socket) {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(socket));
@@ -162,15 +171,6 @@ final class AdminSocket {
         }
     }
 
-    static AdminBindException refused(Path socket, String reason) {
-        return new AdminBindException(
-                "cannot make the management socket "
-                        + socket
-                        + ": "
-                        + reason
-                        + "; set admin.socket to another path");
-    }
-
     private static void removeStale(Path socket) throws IOException {
         if (!Files.exists(socket, LinkOption.NOFOLLOW_LINKS)) {
             return;
@@ -178,10 +178,10 @@ final class AdminSocket {
         BasicFileAttributes attributes =
                 Files.readAttributes(socket, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         if (!attributes.isOther()) {
-            throw refused(socket, "a file is in the way that is not a socket");
+            throw new IOException("a file is in the way that is not a socket");
         }
         if (isAnswered(socket)) {
-            throw refused(socket, "another agent uses it");
+            throw new IOException("another agent uses it");
         }
         Files.deleteIfExists(socket);
     }

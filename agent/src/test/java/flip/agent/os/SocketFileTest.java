@@ -1,4 +1,4 @@
-package flip.agent.http;
+package flip.agent.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The management socket below a folder such as /tmp, which a reboot empties. */
-class AdminSocketTest {
+/** A socket below a folder such as /tmp, which a reboot empties. */
+class SocketFileTest {
     private static final Path DATA_DIR = Path.of("/var/lib/flip");
 
     @TempDir private Path shared;
@@ -28,8 +28,8 @@ class AdminSocketTest {
     void theAgentMakesItsFoldersAndUsesThemAgain() throws IOException {
         Path socket = shared.resolve("flip/run/flip.sock");
 
-        AdminSocket.prepare(socket, DATA_DIR);
-        AdminSocket.prepare(socket, DATA_DIR);
+        SocketFile.prepare(socket, DATA_DIR);
+        SocketFile.prepare(socket, DATA_DIR);
 
         assertThat(socket.getParent()).isEmptyDirectory();
     }
@@ -40,7 +40,7 @@ class AdminSocketTest {
     void aFolderOfAnotherUserIsRefused(String rest) throws IOException {
         Path foreign = givenAway(Files.createDirectory(shared.resolve("flip")));
 
-        assertThatThrownBy(() -> AdminSocket.prepare(foreign.resolve(rest), DATA_DIR))
+        assertThatThrownBy(() -> SocketFile.prepare(foreign.resolve(rest), DATA_DIR))
                 .hasMessageContaining(foreign + " is a link, or belongs to another user");
         assertThat(foreign).isEmptyDirectory();
     }
@@ -51,7 +51,7 @@ class AdminSocketTest {
         Path victim = Files.createDirectory(shared.resolve("victim"));
         Path link = Files.createSymbolicLink(shared.resolve("flip"), victim);
 
-        assertThatThrownBy(() -> AdminSocket.prepare(link.resolve("run/flip.sock"), DATA_DIR))
+        assertThatThrownBy(() -> SocketFile.prepare(link.resolve("run/flip.sock"), DATA_DIR))
                 .hasMessageContaining(link + " is a link");
         assertThat(victim).isEmptyDirectory();
     }
@@ -62,7 +62,7 @@ class AdminSocketTest {
         Path data = Files.createDirectory(shared.resolve("data"));
         Path socket = Files.createSymbolicLink(shared.resolve("link"), data).resolve("run/s");
 
-        AdminSocket.prepare(socket, socket);
+        SocketFile.prepare(socket, socket);
 
         assertThat(data.resolve("run")).isDirectory();
     }
@@ -74,7 +74,7 @@ class AdminSocketTest {
         Path run = Files.createDirectory(shared.resolve("run"));
         Path link = Files.createSymbolicLink(shared.resolve("link"), run);
 
-        AdminSocket.prepare(link.resolve("flip/flip.sock"), DATA_DIR);
+        SocketFile.prepare(link.resolve("flip/flip.sock"), DATA_DIR);
 
         assertThat(run.resolve("flip")).isDirectory();
     }
@@ -82,11 +82,10 @@ class AdminSocketTest {
     @Test
     void nothingIsDeletedInAFolderThatOnlyLooksLeftOver() throws IOException {
         Path socket = shared.resolve("flip.sock");
-        Path file = Files.createFile(AdminSocket.privatePath(socket));
+        Path file = Files.createFile(SocketFile.privatePath(socket));
         givenAway(file.resolveSibling(""));
 
-        assertThatThrownBy(() -> AdminSocket.privatePath(socket))
-                .isInstanceOf(AdminBindException.class);
+        assertThatThrownBy(() -> SocketFile.privatePath(socket)).isInstanceOf(IOException.class);
         assertThat(file).exists();
     }
 

@@ -1,0 +1,267 @@
+package flip.agent.election;
+
+import flip.membership.protocol.Moment;
+import flip.systems.election.ClientEvent;
+import flip.systems.election.ElectionEvent;
+import flip.systems.election.EndReason;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.nio.NioIoOps;
+import java.io.IOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections of programs. Only on the {@link ElectionLoop}.
+ *
+ * <p>Sockets with input take turns, at a limited rate. A turn reads one line, valid or not, or
+ * accepts one connection. So each connection gets over seven turns a second in any flood, and its
+ * pings need four.
+ *
+ * <p>These are the JDK's channels. Netty's would close on a failed write, and lose a {@code leave}
+ * that still waits for its turn.
+ */
+final class ElectionServer {
+    static final int MAX_CONNECTIONS = 256;
+    static final int TURNS_PER_SECOND = 2000;
+
+    /** Most turns before the loop looks at its sockets, timers and tasks again. */
+    private static final int MAX_BATCH_SIZE = 32;
+
+    /**
+     * Pause when the rate is used up. It makes few large batches of a flood, and so few questions
+     * to the node.
+     */
+    private static final Duration THROTTLE_DELAY = Duration.ofMillis(10);
+
+    private static final Duration ACCEPT_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(ElectionServer.class);
+
+    private interface Source {
+        void takeTurn();
+    }
+
+    private final ElectionLoop loop;
+    private final Consumer<ElectionEvent> elector;
+    private final LongFunction<Duration> ttls;
+    private final Map<Long, Connection> connections = new HashMap<>();
+
+    /** In the order of their turns. */
+    private final Set<Source> ready = new LinkedHashSet<>();
+
+    private final Set<Connection> unflushed = new LinkedHashSet<>();
+    private final RateLimit rate =
+            new RateLimit(Duration.ofSeconds(1).dividedBy(TURNS_PER_SECOND), TURNS_PER_SECOND);
+    private final ElectionLoop.Timer turnTimer;
+    private final ElectionLoop.Timer flushTimer;
+    private long lastId;
+
+    ElectionServer(
+            ElectionLoop loop, Consumer<ElectionEvent> elector, LongFunction<Duration> ttls) {
+        this.loop = loop;
+        this.elector = elector;
+        this.ttls = ttls;
+        turnTimer = loop.newTimer(this::serve);
+        flushTimer = loop.newTimer(this::flushAll);
+    }
+
+    void listen(ServerSocketChannel socket) {
+        new Listener(socket).resume();
+    }
+
+    void reply(long id, ClientEvent event) {
+        Connection connection = connections.get(id);
+        if (connection != null) {
+            connection.writer.add(event);
+            connection.scheduleFlush();
+        }
+    }
+
+    /** Closes a connection that the elector has forgotten. */
+    void close(long id, EndReason reason) {
+        Objects.requireNonNull(connections.get(id)).close(EventEncoder.describe(reason));
+    }
+
+    void disconnectAll(String message) {
+        List.copyOf(connections.values()).forEach(it -> it.disconnect(message));
+    }
+
+    private void enqueue(Source source) {
+        if (ready.isEmpty()) {
+            turnTimer.runBy(ElectionLoop.now());
+        }
+        ready.add(source);
+    }
+
+    private void serve() {
+        Moment now = ElectionLoop.now();
+        for (int turns = 0;
+                turns < MAX_BATCH_SIZE && !ready.isEmpty() && rate.tryAcquire(now);
+                turns++) {
+            Source next = ready.iterator().next();
+            ready.remove(next);
+            next.takeTurn();
+        }
+        turnTimer.cancel();
+        if (!ready.isEmpty()) {
+            turnTimer.runBy(rate.readyAt().isAfter(now) ? now.plus(THROTTLE_DELAY) : now);
+        }
+    }
+
+    private void flushAll() {
+        unflushed.forEach(Connection::flush);
+        unflushed.clear();
+    }
+
+    private final class Listener implements Source {
+        private final ServerSocketChannel socket;
+        private final IoRegistration registration;
+        private final ElectionLoop.Timer retryTimer = loop.newTimer(this::resume);
+
+        Listener(ServerSocketChannel socket) {
+            this.socket = socket;
+            registration = loop.register(socket, key -> awaitTurn());
+        }
+
+        void resume() {
+            registration.submit(NioIoOps.ACCEPT);
+        }
+
+        private void awaitTurn() {
+            registration.submit(NioIoOps.NONE);
+            enqueue(this);
+        }
+
+        @Override
+        public void takeTurn() {
+            try {
+                SocketChannel accepted = socket.accept();
+                if (accepted == null) {
+                    resume();
+                } else {
+                    admit(accepted);
+                    enqueue(this);
+                }
+            } catch (IOException e) {
+                log.warn("the election socket cannot accept a connection: {}", e.getMessage());
+                retryTimer.runBy(ElectionLoop.now().plus(ACCEPT_RETRY_DELAY));
+            }
+        }
+
+        private void admit(SocketChannel accepted) throws IOException {
+            accepted.configureBlocking(false);
+            Connection connection = new Connection(++lastId, accepted);
+            if (connections.size() >= MAX_CONNECTIONS) {
+                connection.close("this server takes at most " + MAX_CONNECTIONS + " connections");
+                return;
+            }
+            connections.put(connection.id, connection);
+            connection.updateInterest();
+            elector.accept(new ElectionEvent.Connected(connection.id));
+        }
+    }
+
+    private final class Connection implements Source {
+        private final long id;
+        private final SocketChannel socket;
+        private final LineReader reader;
+        private final EventWriter writer;
+        private final IoRegistration registration;
+        private final ElectionLoop.Timer unreadTimer =
+                loop.newTimer(
+                        () ->
+                                disconnect(
+                                        EventWriter.MAX_UNREAD_BYTES
+                                                + " bytes were unread for the ttl"));
+
+        Connection(long id, SocketChannel socket) {
+            this.id = id;
+            this.socket = socket;
+            reader = new LineReader(socket);
+            writer = new EventWriter(socket);
+            registration = loop.register(socket, this::onReady);
+        }
+
+        private void onReady(SelectionKey key) {
+            if (key.isReadable()) {
+                enqueue(this);
+            }
+            flush();
+        }
+
+        @Override
+        public void takeTurn() {
+            try {
+                Optional<byte[]> line = reader.read();
+                if (line.isPresent()) {
+                    elector.accept(
+                            new ElectionEvent.Requested(id, RequestParser.parse(line.get())));
+                }
+            } catch (InvalidRequestException e) {
+                writer.add(EventEncoder.invalid(e));
+                scheduleFlush();
+            } catch (IOException e) {
+                disconnect(String.valueOf(e.getMessage()));
+            }
+            if (socket.isOpen()) {
+                updateInterest();
+            }
+        }
+
+        void scheduleFlush() {
+            unflushed.add(this);
+            flushTimer.runBy(ElectionLoop.now());
+        }
+
+        void flush() {
+            writer.flush();
+            if (writer.unreadBytes() < EventWriter.MAX_UNREAD_BYTES) {
+                unreadTimer.cancel();
+            } else {
+                unreadTimer.runBy(ElectionLoop.now().plus(ttls.apply(id)));
+            }
+            updateInterest();
+        }
+
+        void updateInterest() {
+            if (!writer.isFull() && reader.hasLine()) {
+                enqueue(this);
+            }
+            NioIoOps input =
+                    writer.isFull() || ready.contains(this) ? NioIoOps.NONE : NioIoOps.READ;
+            registration.submit(writer.isBlocked() ? input.with(NioIoOps.WRITE) : input);
+        }
+
+        /** Closes the connection, and tells the elector. */
+        void disconnect(String message) {
+            close(message);
+            elector.accept(new ElectionEvent.Disconnected(id));
+        }
+
+        void close(String message) {
+            connections.remove(id);
+            ready.remove(this);
+            unflushed.remove(this);
+            unreadTimer.cancel();
+            writer.finish(EventEncoder.closed(message));
+            registration.cancel();
+            try {
+                socket.close();
+            } catch (IOException e) {
+                log.debug("a connection was not closed: {}", e.getMessage());
+            }
+        }
+    }
+}

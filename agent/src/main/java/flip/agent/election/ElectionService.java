@@ -1,0 +1,222 @@
+package flip.agent.election;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import flip.agent.api.EventCode;
+import flip.agent.config.ElectionSettings;
+import flip.agent.os.SocketFile;
+import flip.agent.telemetry.Events;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.election.ClientEvent;
+import flip.systems.election.ClientRequest;
+import flip.systems.election.ElectionEvent;
+import flip.systems.election.ElectionStatus;
+import flip.systems.election.ElectionWorld;
+import flip.systems.election.Elector;
+import flip.systems.election.EndReason;
+import flip.systems.election.Leader;
+import flip.systems.election.Packet;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one {@link Elector} for the life of the process, on the {@link ElectionLoop}. Programs reach
+ * it through the {@link ElectionServer}. The node and the other servers reach it through the {@link
+ * NodeBridge}. Any thread may call the public methods.
+ *
+ * <p>An exception ends the agent. A second elector in the same incarnation would not know the locks
+ * of the first (E1).
+ */
+public final class ElectionService implements AutoCloseable {
+    /** Time from a change to the next copy of the status. */
+    private static final Duration STATUS_DELAY = Duration.ofMillis(50);
+
+    private static final Logger log = LoggerFactory.getLogger(ElectionService.class);
+
+    private record Snapshot(Moment takenAt, ElectionStatus status) {}
+
+    private final ElectionLoop loop;
+    private final Elector elector;
+    private final NodeBridge bridge;
+    private final ElectionServer server;
+    private final Runnable viewRequester;
+    private final LeaderEvents events = new LeaderEvents();
+    private final ElectionLoop.Timer tickTimer;
+    private final ElectionLoop.Timer statusTimer;
+    private volatile Snapshot snapshot;
+    private volatile Optional<SocketFile> socket = Optional.empty();
+    private volatile Optional<String> socketFailure = Optional.empty();
+
+    /**
+     * Starts the thread.
+     *
+     * @param viewRequester asks for any new view; must not block
+     * @param broken gets the cause when an invariant is broken
+     */
+    public ElectionService(ServerId self, Runnable viewRequester, Consumer<Throwable> broken) {
+        this.viewRequester = viewRequester;
+        loop = new ElectionLoop(broken);
+        elector = new Elector(self, new AgentWorld());
+        bridge = new NodeBridge(loop, this::step);
+        server = new ElectionServer(loop, this::step, elector::ttl);
+        tickTimer = loop.newTimer(this::tick);
+        statusTimer = loop.newTimer(() -> snapshot = capture());
+        snapshot = capture();
+    }
+
+    public NodeBridge bridge() {
+        return bridge;
+    }
+
+    /**
+     * Opens the socket, or logs why it cannot. Without one, this server still coordinates and
+     * reports.
+     */
+    public void listen(ElectionSettings settings, Path dataDir) {
+        Optional<GroupPrincipal> group = ElectionSocket.findGroup();
+        for (Path path :
+                ImmutableSet.of(settings.socket(), ElectionSettings.fallbackSocket(dataDir))) {
+            try {
+                ElectionSocket opened = ElectionSocket.open(path, dataDir, group);
+                socket = Optional.of(opened.file());
+                loop.execute(() -> server.listen(opened.channel()));
+                log.info("the election socket is {}", path);
+                return;
+            } catch (IOException e) {
+                if (settings.isConfigured()) {
+                    socketFailure = Optional.ofNullable(e.getMessage());
+                    Events.of(EventCode.ELECTION_SOCKET_FAILED)
+                            .publish(
+                                    "{}; correct that or elections.socket, and restart the agent",
+                                    e.getMessage());
+                    return;
+                }
+                log.info("{}", e.getMessage());
+            }
+        }
+    }
+
+    /** Path of the socket in use; empty if there is none. */
+    public Optional<Path> socket() {
+        return socket.map(SocketFile::path);
+    }
+
+    /**
+     * Why the socket of {@code elections.socket} is not open. Empty if it is, or if the file names
+     * none.
+     */
+    public Optional<String> socketFailure() {
+        return socketFailure;
+    }
+
+    /** Returns the latest status, which lags by about 50 ms. Does not block. */
+    public ElectionStatus status() {
+        Snapshot latest = snapshot;
+        Duration age = ElectionLoop.now().since(latest.takenAt());
+        ElectionStatus status = latest.status();
+        return new ElectionStatus(
+                status.coordinator(),
+                ImmutableSortedMap.copyOfSorted(Maps.transformValues(status.awaited(), age::plus)),
+                status.waitReason(),
+                status.connections(),
+                status.maxRefs(),
+                status.paths());
+    }
+
+    /**
+     * Closes all connections, and removes the socket. Its folder stays, because containers may have
+     * mounted it.
+     */
+    @Override
+    public void close() {
+        try {
+            if (socket.isPresent()) {
+                socket.get().remove();
+            }
+        } catch (IOException e) {
+            log.warn("cannot remove the election socket: {}", e.getMessage());
+        }
+        loop.close(
+                () -> {
+                    server.disconnectAll("the agent stops");
+                    events.flush();
+                });
+    }
+
+    private void step(ElectionEvent event) {
+        Moment now = ElectionLoop.now();
+        elector.step(now, event);
+        tickTimer.runBy(Moment.earlier(elector.wakeAt(), events.wakeAt()));
+        if (!isHeartbeat(event)) {
+            statusTimer.runBy(now.plus(STATUS_DELAY));
+        }
+    }
+
+    /** Pings change no status. Another state of the node also comes as an event of its own. */
+    private static boolean isHeartbeat(ElectionEvent event) {
+        return event instanceof ElectionEvent.NodeAnswered
+                || (event instanceof ElectionEvent.Requested line
+                        && line.request() instanceof ClientRequest.Ping);
+    }
+
+    private void tick() {
+        events.tick(ElectionLoop.now());
+        step(new ElectionEvent.Ticked());
+    }
+
+    private Snapshot capture() {
+        Moment now = ElectionLoop.now();
+        return new Snapshot(now, elector.status(now));
+    }
+
+    private final class AgentWorld implements ElectionWorld {
+        @Override
+        public void send(ServerId to, Packet packet) {
+            bridge.send(to, packet);
+        }
+
+        @Override
+        public void reply(long connection, ClientEvent event) {
+            server.reply(connection, event);
+        }
+
+        @Override
+        public void close(long connection, EndReason reason) {
+            server.close(connection, reason);
+        }
+
+        @Override
+        public void askNode() {
+            bridge.askNode();
+        }
+
+        @Override
+        public void requestView() {
+            viewRequester.run();
+        }
+
+        @Override
+        public void followedLocksChanged(ImmutableSortedSet<String> paths) {
+            bridge.locksChanged(paths);
+        }
+
+        @Override
+        public void elected(String path, Leader leader) {
+            events.elected(ElectionLoop.now(), path, leader);
+        }
+
+        @Override
+        public void deposed(String path, Leader leader, EndReason reason) {
+            events.deposed(ElectionLoop.now(), path, leader, reason);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package flip.agent.election;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import com.google.gson.JsonObject;
+import flip.systems.election.ClientEvent;
+import flip.systems.election.ElectionLimits;
+import flip.systems.election.EndReason;
+import flip.systems.election.Leader;
+import java.util.Optional;
+
+/** Makes the lines for programs, each with its line feed (docs/reference/elections.md). */
+final class EventEncoder {
+    static final String TTL_BOUNDS =
+            "ttl must be a number of seconds from %s to %s"
+                    .formatted(
+                            ElectionLimits.MIN_TTL.toSeconds(), ElectionLimits.MAX_TTL.toSeconds());
+
+    private EventEncoder() {}
+
+    static byte[] encode(ClientEvent event) {
+        JsonObject json;
+        if (event instanceof ClientEvent.Permit permit) {
+            json = event("permit", "n", permit.n());
+        } else if (event instanceof ClientEvent.Wait wait) {
+            json = event("wait", "n", wait.n());
+            json.addProperty("reason", Ascii.toLowerCase(wait.reason().name()));
+            json.addProperty("message", describe(wait.reason()));
+        } else if (event instanceof ClientEvent.Selected selected) {
+            json = event("selected", "ref", selected.ref());
+            json.addProperty("token", Long.toString(selected.token()));
+        } else if (event instanceof ClientEvent.Changed changed) {
+            json = event("changed", "ref", changed.ref());
+            json.add("leader", changed.leader().map(EventEncoder::leader).orElse(null));
+        } else if (event instanceof ClientEvent.Left left) {
+            json = event("left", "ref", left.ref());
+        } else {
+            ClientEvent.Refused refused = (ClientEvent.Refused) event;
+            String code =
+                    refused.refusal() == ClientEvent.Refusal.TOO_MANY_REFS ? "limit" : "invalid";
+            json = error(Optional.of(refused.ref()), code, describe(refused));
+        }
+        return line(json);
+    }
+
+    static byte[] invalid(InvalidRequestException cause) {
+        return line(error(cause.ref(), "invalid", String.valueOf(cause.getMessage())));
+    }
+
+    static byte[] closed(String message) {
+        return line(error(Optional.empty(), "closed", message));
+    }
+
+    static String describe(EndReason reason) {
+        return switch (reason) {
+            case LEFT -> "the program has left";
+            case DISCONNECTED -> "the connection has ended";
+            case SILENT -> "the connection was silent for its ttl";
+            case NO_LEASE -> "this server had no lease for the ttl";
+            case DRAINED -> "this server is drained, or its agent stops";
+            case NOT_UP -> "this server's membership of the cluster has ended";
+        };
+    }
+
+    private static String describe(ClientEvent.WaitReason reason) {
+        return switch (reason) {
+            case NO_QUORUM -> "this server reaches no quorum";
+            case NOT_UP -> "this server is not up, or has no lease";
+            case DRAINED -> describe(EndReason.DRAINED);
+        };
+    }
+
+    private static String describe(ClientEvent.Refused refused) {
+        long bound = refused.bound();
+        return switch (refused.refusal()) {
+            case BAD_PATH -> "path must have 1 to " + bound + " visible ASCII characters";
+            case BAD_ID -> "id must be at most " + bound + " bytes of UTF-8";
+            case BAD_VALUE -> "value must be at most " + bound + " bytes of UTF-8";
+            case BAD_TTL -> TTL_BOUNDS;
+            case STALE_REF -> "ref must be above " + bound + ", the last one of this connection";
+            case UNKNOWN_REF -> "ref must name a candidate or watcher of this connection";
+            case TOO_MANY_REFS -> "this server takes at most " + bound + " candidates and watchers";
+        };
+    }
+
+    private static JsonObject event(String name, String key, long number) {
+        JsonObject json = new JsonObject();
+        json.addProperty("event", name);
+        json.addProperty(key, number);
+        return json;
+    }
+
+    private static JsonObject leader(Leader leader) {
+        JsonObject json = new JsonObject();
+        json.addProperty("id", leader.id());
+        json.addProperty("value", leader.value());
+        json.addProperty("server", leader.server().value());
+        json.addProperty("token", Long.toString(leader.token()));
+        return json;
+    }
+
+    private static JsonObject error(Optional<Long> ref, String code, String message) {
+        JsonObject json = new JsonObject();
+        json.addProperty("event", "error");
+        ref.ifPresent(it -> json.addProperty("ref", it));
+        json.addProperty("code", code);
+        json.addProperty("message", message);
+        return json;
+    }
+
+    private static byte[] line(JsonObject json) {
+        return (json + "\n").getBytes(UTF_8);
+    }
+}
