@@ -9,6 +9,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ public record Explanation(
     /**
      * One server.
      *
-     * @param role moved here, preferred, home, stand-in, copy, or none
+     * @param role moved here, preferred, home, stand-in, copy, leader, standby, or none
      * @param obstacle why it cannot have the datum, or comes after others; empty if there is none
      */
     public record Candidate(String server, String role, String obstacle) {}
@@ -91,6 +92,9 @@ public record Explanation(
             if (isReplicated()) {
                 return "copy";
             }
+            if (spec.isFollower()) {
+                return Leadership.lacksLock(spec, view, server) ? "standby" : "leader";
+            }
             if (group.movedTo().filter(server::equals).isPresent()) {
                 return "moved here";
             }
@@ -119,7 +123,10 @@ public record Explanation(
 
         private String reason() {
             if (owners.isEmpty()) {
-                return "no server may have it now";
+                return Leadership.whyUnowned(spec, view, group).orElse("no server may have it now");
+            }
+            if (spec.isFollower()) {
+                return "it follows the leader of " + spec.supervision().follow().orElseThrow();
             }
             if (isReplicated()) {
                 return "it is on every server of the system that may have it";
@@ -140,6 +147,13 @@ public record Explanation(
             List<String> lines = new ArrayList<>();
             if (clusterSpec.revision().isPaused()) {
                 lines.add("nowhere before `flip resume`: flip is paused");
+            }
+            if (spec.isFollower()) {
+                lines.add(
+                        "to the next leader of "
+                                + spec.supervision().follow().orElseThrow()
+                                + ", if its server is fit");
+                return lines;
             }
             for (ServerId server : order) {
                 if (!owners.contains(server)) {

@@ -131,6 +131,8 @@ public record Failover(
         ORDER,
         /** A preferred server can hold the data again. */
         FAILBACK,
+        /** The leader that the data follow has ended. */
+        LEADER_CHANGED,
         /** The data make room for those of another server. */
         REBALANCE;
 
@@ -138,7 +140,7 @@ public record Failover(
         public boolean isFailure() {
             return switch (this) {
                 case SERVER_DOWN, AGENT_FAILED, LEASE_LOST, UNHEALTHY, DATUM_FAILED -> true;
-                case SERVER_LEFT, ORDER, FAILBACK, REBALANCE -> false;
+                case SERVER_LEFT, ORDER, FAILBACK, LEADER_CHANGED, REBALANCE -> false;
             };
         }
 

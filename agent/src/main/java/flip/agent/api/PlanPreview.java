@@ -14,13 +14,16 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Preview of the plan: who would hold what if some servers were down and others up. */
 public final class PlanPreview {
@@ -33,8 +36,16 @@ public final class PlanPreview {
      * The preview, as it is printed and sent: {@code {"systems": {NAME: {DATUM: [SERVER, ...]}}}}.
      *
      * @param systems owners by system and datum
+     * @param follows path of each system that follows a leader; null if there is none. Such a
+     *     system has owners only where its present leader stays
      */
-    public record Answer(SortedMap<String, SortedMap<String, List<String>>> systems) {
+    public record Answer(
+            SortedMap<String, SortedMap<String, List<String>>> systems,
+            @Nullable SortedMap<String, String> follows) {
+        public Optional<String> followedPath(String system) {
+            return Optional.ofNullable(follows).map(it -> it.get(system));
+        }
+
         /** Owners of a datum; empty if there are none. */
         public List<String> owners(String system, String datum) {
             return systems.getOrDefault(system, new TreeMap<>()).getOrDefault(datum, List.of());
@@ -101,19 +112,22 @@ public final class PlanPreview {
                         view.conditions(),
                         view.recoveryHistory());
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
+        SortedMap<String, String> follows = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
+            spec.supervision().follow().ifPresent(path -> follows.put(spec.name(), path));
             Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, changed);
             SortedMap<String, List<String>> data = new TreeMap<>();
             for (DataGroup group : spec.groups()) {
                 List<String> names =
                         owners.getOrDefault(group.name(), ImmutableList.of()).stream()
+                                .filter(it -> !Leadership.lacksLock(spec, changed, it))
                                 .map(ServerId::value)
                                 .toList();
                 group.data().forEach(datum -> data.put(datum.id(), names));
             }
             systems.put(spec.name(), data);
         }
-        return new Answer(systems);
+        return new Answer(systems, follows.isEmpty() ? null : follows);
     }
 
     private static void set(

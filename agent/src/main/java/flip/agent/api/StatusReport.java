@@ -153,7 +153,8 @@ public record StatusReport(
     /**
      * Result of the checks of one server for one system.
      *
-     * @param fitness fit, waiting, avoided, falling, rising or unfit
+     * @param fitness fit, waiting, avoided, falling, rising or unfit; or standby, if the system
+     *     follows a leader that is not on this server
      * @param reason why the server is not fit; may be empty
      */
     public record CheckReport(String fitness, String reason) {}

@@ -101,13 +101,19 @@ final class PlanCommand implements Callable<Integer> {
                                                         system,
                                                         textColors.strong(datum),
                                                         servers.isEmpty()
-                                                                ? textColors.bad("nobody")
+                                                                ? unowned(then, system, textColors)
                                                                 : named(servers),
                                                         textColors.warning(
                                                                 moved(
                                                                         now.owners(system, datum),
                                                                         servers)))));
         return table;
+    }
+
+    private static String unowned(PlanPreview.Answer plan, String system, TextColors textColors) {
+        return plan.followedPath(system)
+                .map(path -> "next leader of " + path)
+                .orElse(textColors.bad("nobody"));
     }
 
     private static String moved(List<String> before, List<String> after) {

@@ -324,12 +324,13 @@ final class ChangeFactory {
         String system = what.systemName();
         View view = agreed.view();
         Optional<ServerId> home = what.groups().get(0).preferenceList().stream().findFirst();
-        if (home.filter(
-                        it ->
-                                view.fitness(it, system) == Fitness.WAITING
-                                        || view.isStandby(it, system)
-                                        || view.isExcluded(it, system, what.group()))
-                .isPresent()) {
+        if (!what.spec().isFollower()
+                && home.filter(
+                                it ->
+                                        view.fitness(it, system) == Fitness.WAITING
+                                                || view.isStandby(it, system)
+                                                || view.isExcluded(it, system, what.group()))
+                        .isPresent()) {
             throw new IllegalArgumentException(
                     "its home %s cannot take %s back now: `%s` says why"
                             .formatted(

@@ -29,6 +29,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -254,6 +255,8 @@ public final class CommandExecutor {
                             ? "this configuration is in force"
                             : change.summary();
             String advice = proposes ? advice(change, next) : "";
+            List<String> warnings = new ArrayList<>(Redundancy.losses(agreed.clusterSpec(), next));
+            warnings.addAll(MoveText.followerWarnings(moves, agreed.clusterSpec(), next));
             CommandResponse answer =
                     new CommandResponse(
                             change.isEmpty()
@@ -266,7 +269,7 @@ public final class CommandExecutor {
                             proposes ? undo(change, agreed) : "",
                             change.differences(),
                             MoveText.moved(moves, next),
-                            Redundancy.losses(agreed.clusterSpec(), next),
+                            warnings,
                             true,
                             "");
             if (request.dryRun()) {

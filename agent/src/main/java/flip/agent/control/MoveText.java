@@ -10,6 +10,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,39 @@ final class MoveText {
                                                                                 !it.from()
                                                                                         .contains(
                                                                                                 to)))));
+    }
+
+    /** Warns of the moves that only an election or later reports decide. */
+    static List<String> followerWarnings(List<Move> moves, ClusterSpec before, ClusterSpec next) {
+        List<String> warnings = new ArrayList<>();
+        for (SystemSpec spec : next.systems().values()) {
+            Optional<String> path = spec.supervision().follow();
+            Optional<String> formerPath =
+                    Optional.ofNullable(before.systems().get(spec.name()))
+                            .flatMap(it -> it.supervision().follow());
+            if (!path.equals(formerPath)) {
+                warnings.add(
+                        "after this change, system "
+                                + spec.name()
+                                + path.map(
+                                                it ->
+                                                        " goes to the leader of "
+                                                                + it
+                                                                + ", or to no server")
+                                        .orElse(" leaves its leader for its usual servers"));
+            } else if (path.isPresent() && moves.stream().anyMatch(it -> isUnassigned(it, spec))) {
+                warnings.add(
+                        "after this change, system %s is on no server until %s has another leader"
+                                .formatted(spec.name(), path.get()));
+            }
+        }
+        return warnings;
+    }
+
+    private static boolean isUnassigned(Move move, SystemSpec spec) {
+        return move.to().isEmpty()
+                && move.datum().system().equals(spec.name())
+                && spec.groupOf(move.datum().datum()).isPresent();
     }
 
     private static String plural(List<Move> moves, ClusterSpec document) {

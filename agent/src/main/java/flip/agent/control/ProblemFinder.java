@@ -49,6 +49,9 @@ final class ProblemFinder {
     private final List<Problem> problems = new ArrayList<>();
     private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
 
+    /** By system, because the search takes too long for each of thousands of data. */
+    private final Map<String, Optional<String>> leaderProblems = new TreeMap<>();
+
     private ProblemFinder(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
         this.status = status;
         this.self = status.self();
@@ -267,16 +270,8 @@ final class ProblemFinder {
     }
 
     private Problem unowned(DatumName name) {
-        return agent.systems().stream()
-                .filter(spec -> spec.isFollower() && spec.name().equals(name.system()))
-                .findFirst()
-                .flatMap(
-                        spec ->
-                                spec.groupOf(name.datum())
-                                        .flatMap(
-                                                it ->
-                                                        Leadership.whyUnowned(
-                                                                spec, status.view(), it)))
+        return leaderProblems
+                .computeIfAbsent(name.system(), system -> leaderProblem(name))
                 .map(
                         why ->
                                 problem(
@@ -291,6 +286,19 @@ final class ProblemFinder {
                                                 ProblemCode.NO_ELIGIBLE_SERVER,
                                                 "nobody can hold " + describe(name))
                                         .withDatum(name));
+    }
+
+    private Optional<String> leaderProblem(DatumName name) {
+        return agent.systems().stream()
+                .filter(spec -> spec.isFollower() && spec.name().equals(name.system()))
+                .findFirst()
+                .flatMap(
+                        spec ->
+                                spec.groupOf(name.datum())
+                                        .flatMap(
+                                                it ->
+                                                        Leadership.whyUnowned(
+                                                                spec, status.view(), it)));
     }
 
     /** Returns whether a server says that it lacks data. Its silence is another problem. */

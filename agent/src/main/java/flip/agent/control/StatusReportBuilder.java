@@ -22,6 +22,7 @@ import flip.agent.api.StatusReport.SystemReport;
 import flip.agent.net.NetworkPaths;
 import flip.agent.os.IpAddress;
 import flip.agent.runtime.NodeSnapshot;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -200,8 +201,11 @@ public final class StatusReportBuilder {
         for (SystemSpec spec : agentPart.systems()) {
             if (spec.servers().contains(id)) {
                 HealthCondition health = status.view().conditionsOf(id).healthOf(spec.name());
-                checks.put(
-                        spec.name(), new CheckReport(health.fitness().word(), health.reasonOf(id)));
+                String fitness =
+                        health.fitness() == Fitness.FIT && health.standby()
+                                ? "standby"
+                                : health.fitness().word();
+                checks.put(spec.name(), new CheckReport(fitness, health.reasonOf(id)));
             }
         }
         return new ServerReport(

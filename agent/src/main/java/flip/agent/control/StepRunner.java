@@ -144,9 +144,15 @@ final class StepRunner {
                                 .map(it -> new Selection(it, ""))
                                 .toList()
                         : List.of(Selection.of(document, command.system(), command.datum()));
+        List<Selection> movable =
+                selections.stream().filter(it -> !it.spec().isFollower()).toList();
+        if (movable.isEmpty() && !selections.isEmpty()) {
+            throw refusal(
+                    "a drill cannot move data that follow a leader: stop that leader, or drain its server");
+        }
         List<Move> moves = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        for (Selection selection : selections) {
+        for (Selection selection : movable) {
             SystemSpec spec = selection.spec();
             for (DataGroup group : selection.groups()) {
                 if (!moves.addAll(Placement.toStandIn(spec, agreed.view(), group))

@@ -23,6 +23,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
@@ -292,6 +293,9 @@ final class FailoverTracker {
             if (placed.group().blockingConstraint(from).isPresent()) {
                 return Cause.ORDER;
             }
+            if (Leadership.lacksLock(placed.spec(), view, from)) {
+                return Cause.LEADER_CHANGED;
+            }
             if (view.isExcluded(from, assigned.system(), placed.group().name())) {
                 return Cause.DATUM_FAILED;
             }
@@ -304,6 +308,9 @@ final class FailoverTracker {
         }
         if (!before.view().configVersion().equals(view.configVersion())) {
             return Cause.ORDER;
+        }
+        if (placed.spec().isFollower()) {
+            return Cause.LEADER_CHANGED; // The new leader has reported before the former one.
         }
         boolean isBack =
                 assigned.to().stream()
@@ -440,7 +447,15 @@ final class FailoverTracker {
             paused |= plan.revision().isPaused();
             if (to.isEmpty()) {
                 obstacle =
-                        "No server could take over. Look for a drain or a ban, or let one more server carry the system.";
+                        spec.supervision()
+                                .follow()
+                                .map(
+                                        path ->
+                                                "The gap includes the wait for a leader of "
+                                                        + path
+                                                        + " on a fit server.")
+                                .orElse(
+                                        "No server could take over. Look for a drain or a ban, or let one more server carry the system.");
             }
         }
 
@@ -533,7 +548,8 @@ final class FailoverTracker {
 
         private boolean isStalled(Moment now, Map<ServerId, MemberStatus> members) {
             if (to.isEmpty()) {
-                return true;
+                // Between two leaders, the data are always on no server.
+                return !spec.isFollower() || now.isAfter(waitsSince.plus(STALL_TIMEOUT));
             }
             boolean isFree = timeline.has(Stage.RELEASED) || !plan.view().isUp(from);
             return isFree

@@ -128,6 +128,7 @@ export function movesOf(data, plan) {
       datum: id,
       from: intended,
       to: plan.systems[system]?.[id] ?? [],
+      follows: plan.follows?.[system],
     }))
     .filter(({ from, to }) => from.length !== to.length || from.some((id) => !to.includes(id)));
 }

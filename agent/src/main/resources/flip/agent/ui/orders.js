@@ -163,12 +163,12 @@ export function Moves({ moves }) {
   const sorted = [...moves].sort((a, b) => a.to.length - b.to.length || byName(a.datum, b.datum));
   const [shown, pager] = usePaging(sorted, PAGE_SIZE);
   if (moves.length === 0) return html`<p>Nothing would move.</p>`;
-  const lost = sorted.filter(({ to }) => to.length === 0).map(({ datum }) => datum);
-  const row = ({ system, datum, from, to }) => html`
+  const lost = sorted.filter(({ to, follows }) => to.length === 0 && !follows).map(({ datum }) => datum);
+  const row = ({ system, datum, from, to, follows }) => html`
     <tr>
       <th scope="row"><span class="name">${datum}</span> <small>${system}</small></th>
       <td>${names(from)}</td>
-      <td><b>${names(to)}</b></td>
+      <td><b>${follows && to.length === 0 ? `next leader of ${follows}` : names(to)}</b></td>
     </tr>
   `;
   return html`

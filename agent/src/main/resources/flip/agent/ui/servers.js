@@ -123,7 +123,7 @@ function Checks({ server }) {
   if (checks.length === 0) return muted("none");
   return checks.map(([system, { fitness, reason }]) => {
     const text = `${system}: ${fitness}${reason ? `, ${reason}` : ""}`;
-    return html`<${State} tone=${fitness === "fit" && !reason ? "good" : "warn"}>${text}<//>`;
+    return html`<${State} tone=${["fit", "standby"].includes(fitness) && !reason ? "good" : "warn"}>${text}<//>`;
   });
 }
 

@@ -2,6 +2,7 @@ package flip.agent.control;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
@@ -16,6 +17,7 @@ import flip.agent.runtime.ClusterAccess;
 import flip.agent.script.ScriptResolver;
 import flip.membership.Notice.ProposalEnded;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.DocumentDraft;
@@ -55,6 +57,7 @@ final class InstantCluster implements ClusterAccess {
     volatile List<NetworkPaths.LostPath> lostPaths = List.of();
 
     volatile Set<ServerId> outdated = Set.of();
+    volatile Map<ServerId, ServerConditions> conditions = Map.of();
 
     /** Answers whether moves are complete. */
     volatile Predicate<List<Move>> arrival = moves -> true;
@@ -107,7 +110,10 @@ final class InstantCluster implements ClusterAccess {
     }
 
     Agreed now() {
-        return new Agreed(PlanPreview.allUp(document), document, true);
+        return new Agreed(
+                PlanPreview.allUp(document).with(ImmutableSortedSet.of(), conditions),
+                document,
+                true);
     }
 
     @Override

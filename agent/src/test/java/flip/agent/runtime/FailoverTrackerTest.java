@@ -2,6 +2,7 @@ package flip.agent.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Failover;
 import flip.agent.api.Failover.Cause;
 import flip.agent.api.Failover.Stage;
@@ -14,6 +15,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FailoverTrackerTest {
     private static final long PING_MS = 200;
@@ -36,6 +39,25 @@ class FailoverTrackerTest {
                 .containsExactlyInAnyOrder(Stage.values());
         assertThat(standby.only().advice()).contains("ping_timeout (1000 ms)");
         assertThat(arbiter.stalls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0", "6, 1"})
+    void onlyALongWaitForTheNextLeaderIsAStall(int seconds, int stalls) {
+        TrackedCluster following = new TrackedCluster(1, ", \"follow\": \"/db\"");
+        TrackedCluster.Server next = following.server("b");
+        following.server("a").step(new Event.LocksChanged(ImmutableSortedSet.of("/db")));
+        following.runFor(1);
+
+        following.server("a").step(new Event.LocksChanged(ImmutableSortedSet.of()));
+        following.runFor(seconds);
+        next.step(new Event.LocksChanged(ImmutableSortedSet.of("/db")));
+        following.runFor(1);
+
+        assertThat(next.stalls).hasSize(stalls);
+        assertThat(next.only().cause()).isEqualTo(Cause.LEADER_CHANGED);
+        assertThat(next.only().gapMs()).isBetween(seconds * 1000L, seconds * 1000L + PING_MS);
+        assertThat(next.only().advice()).contains("a leader of /db");
     }
 
     @Test

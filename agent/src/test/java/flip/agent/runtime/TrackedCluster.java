@@ -65,8 +65,13 @@ final class TrackedCluster {
 
     /** Forms the cluster, and forgets the moves of that. */
     TrackedCluster(int data) {
+        this(data, "");
+    }
+
+    /** The same with more keys of the system, each after a comma. */
+    TrackedCluster(int data, String keys) {
         String ids = IntStream.range(0, data).mapToObj(it -> "\"d" + it + "\"").toList().toString();
-        document = DocumentDraft.first(reader.read(CONFIGURATION.replace("DATA", ids)));
+        document = DocumentDraft.first(reader.read(CONFIGURATION.replace("DATA", ids + keys)));
         List.of("a", "b", "c").forEach(id -> servers.put(id, new Server(new ServerId(id))));
         runFor(20);
         servers.values().forEach(it -> it.failovers.clear());

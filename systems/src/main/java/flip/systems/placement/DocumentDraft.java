@@ -239,6 +239,11 @@ public final class DocumentDraft {
     private void requireEffect(Constraint constraint, ClusterSpec next) {
         SystemSpec spec = next.systems().get(constraint.system());
         if (constraint.isMove() && spec != null) {
+            if (spec.isFollower()) {
+                throw new IllegalArgumentException(
+                        "system %s follows the leader of %s: to move it, stop that leader or drain its server"
+                                .formatted(spec.name(), spec.supervision().follow().orElseThrow()));
+            }
             ServerId to = new ServerId(constraint.server());
             DataGroup group = group(spec, constraint).orElseThrow();
             if (!new Placement(spec, view).eligible(group).contains(to)) {
@@ -263,7 +268,7 @@ public final class DocumentDraft {
             boolean isLost =
                     move.to().isEmpty()
                             || (isAnyFit(move.from(), system) && !isAnyFit(move.to(), system));
-            if (isLost && !move.from().isEmpty()) {
+            if (isLost && !move.from().isEmpty() && !goesToNextLeader(move, next)) {
                 throw new IllegalArgumentException(
                         "no other server is ready to take "
                                 + move.datum()
@@ -274,6 +279,31 @@ public final class DocumentDraft {
         }
     }
 
+    /** Returns whether the document deposes the datum's leader, and leaves a standby for it. */
+    private boolean goesToNextLeader(Move move, ClusterSpec next) {
+        SystemSpec spec = next.systems().get(move.datum().system());
+        if (spec == null || !spec.isFollower()) {
+            return false;
+        }
+        ServerId leader = move.from().get(0);
+        boolean isDeposed =
+                !next.configuration().roster().ids().contains(leader)
+                        || constraints.stream()
+                                .anyMatch(
+                                        it ->
+                                                it.kind() == Constraint.Kind.DRAIN
+                                                        && it.drains(leader.value()));
+        DataGroup group = spec.groupOf(move.datum().datum()).orElseThrow();
+        List<ServerId> standbys =
+                spec.servers().stream()
+                        .filter(
+                                it ->
+                                        view.isAvailable(it)
+                                                && Placement.isAble(spec, view, it, group))
+                        .toList();
+        return isDeposed && isAnyFit(standbys, spec.name());
+    }
+
     private boolean isAnyFit(List<ServerId> servers, String system) {
         return servers.stream()
                 .anyMatch(it -> view.fitness(it, system).compareTo(Fitness.RISING) < 0);
@@ -281,14 +311,21 @@ public final class DocumentDraft {
 
     /** Moves that follow when that document comes into force, and the servers have acted on it. */
     public ImmutableList<Move> moves(ClusterSpec next) {
-        return Move.between(
-                inForce,
-                view,
-                next,
+        View later =
                 view.with(
                         ImmutableSortedSet.copyOf(
                                 Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
-                        Maps.transformValues(view.conditions(), this::afterFailbacks)));
+                        Maps.transformValues(view.conditions(), this::afterFailbacks));
+        return Move.between(inForce, view, next, later).stream()
+                .filter(it -> !awaitsLock(it, next))
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Returns whether the target is only a guess, because the leader is not known yet. */
+    private boolean awaitsLock(Move move, ClusterSpec next) {
+        SystemSpec spec = next.systems().get(move.datum().system());
+        return spec != null
+                && move.to().stream().anyMatch(it -> Leadership.lacksLock(spec, view, it));
     }
 
     private ServerConditions afterFailbacks(ServerConditions before) {
