@@ -54,7 +54,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "  flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 \\",
-            "      --address 10.0.0.50 --interface eth0"
+            "      --address 10.0.0.50 --interface eth0",
+            "  flip init app1=10.0.0.1 app2=10.0.0.2 app3=10.0.0.3 --elections-only"
         })
 public final class InitCommand implements Callable<Integer> {
     private static final String EXAMPLE =
@@ -103,6 +104,11 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(names = "--no-arbiter", description = "All servers hold addresses, the last one, too.")
     private boolean allHold;
+
+    @Option(
+            names = "--elections-only",
+            description = "No address moves. Programs on all servers elect their leaders.")
+    private boolean electionsOnly;
 
     @Option(
             names = {"-o", "-c", "--config"},
@@ -193,14 +199,19 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private NewCluster cluster() throws CliException, IOException {
-        if (!isTerminal.getAsBoolean()
-                && (servers.isEmpty() || addresses.isEmpty() || networkInterface.isEmpty())) {
+        if (electionsOnly && !(addresses.isEmpty() && networkInterface.isEmpty())) {
+            throw refused(
+                    "--elections-only takes no --address or --interface: leave it out, because a cluster with addresses has elections, too");
+        }
+        boolean lacksAddress =
+                !electionsOnly && (addresses.isEmpty() || networkInterface.isEmpty());
+        if (!isTerminal.getAsBoolean() && (servers.isEmpty() || lacksAddress)) {
             throw new CliException(
                     ExitCode.USAGE,
                     "there is no terminal to ask for the rest: name the servers, --address and"
                             + " --interface, as in `"
                             + EXAMPLE
-                            + "`");
+                            + "`; or the servers and --elections-only");
         }
         List<String> device = networkInterface.isEmpty() ? List.of() : List.of(networkInterface);
         BufferedReader typed =
@@ -210,8 +221,12 @@ public final class InitCommand implements Callable<Integer> {
                         servers,
                         typed,
                         "Which servers are there, as in web1=10.0.0.1 web2=10.0.0.2"
-                                + " arbiter=10.0.0.3? The last one only votes.",
+                                + " arbiter=10.0.0.3?"
+                                + (electionsOnly || allHold ? "" : " The last one only votes."),
                         words -> checked(words, List.of(), ""));
+        if (electionsOnly) {
+            return checked(all, List.of(), "");
+        }
         List<String> moving =
                 answer(
                         addresses,

@@ -18,7 +18,8 @@ import java.util.List;
  *     arbiter, the last one
  * @param isArbiterLast whether the last server only votes
  * @param port of every server, for UDP and TCP
- * @param addresses that move between the servers that hold some
+ * @param addresses that move between the servers that hold some; none in a cluster for elections
+ *     only
  * @param networkInterface that the addresses are put on
  */
 public record NewCluster(
@@ -44,6 +45,9 @@ public record NewCluster(
 
     /** Ids of the servers that hold addresses. */
     private ImmutableList<String> holders() {
+        if (addresses.isEmpty()) {
+            return ImmutableList.of();
+        }
         ImmutableList<String> all = servers.keySet().asList();
         return isArbiterLast ? all.subList(0, all.size() - 1) : all;
     }
@@ -51,44 +55,56 @@ public record NewCluster(
     /** Sentences for the operator: who holds what, and how many servers may fail. */
     String summary() {
         int spare = (servers.size() - 1) / 2;
-        return "%s hold %s on %s.%s Any %s may fail."
+        return "%s Any %s may fail."
+                .formatted(roles(), spare == 1 ? "one server" : spare + " servers");
+    }
+
+    private String roles() {
+        ImmutableList<String> all = servers.keySet().asList();
+        if (addresses.isEmpty()) {
+            return "Programs on " + ProblemText.list(all) + " can elect leaders.";
+        }
+        return "%s hold %s on %s.%s"
                 .formatted(
                         ProblemText.list(holders()),
                         ProblemText.list(addresses),
                         networkInterface,
-                        isArbiterLast
-                                ? " "
-                                        + servers.keySet().asList().get(servers.size() - 1)
-                                        + " only votes."
-                                : "",
-                        spare == 1 ? "one server" : spare + " servers");
+                        isArbiterLast ? " " + all.get(all.size() - 1) + " only votes." : "");
     }
 
     /** The whole configuration, which is the same for all servers. */
     public String toJson(String key) {
         return """
-                {
-                  "key": %s,%s
-                  "servers": {
-                %s
-                  },
-                  "cluster": {
-                    "system": {
-                      "ip": {
-                        "data": [%s],
-                        "config": {"interface": %s},
-                        "driver": "ip_driver",
-                        "kernel_lease": true,
-                        "no_quorum_policy": "stop"
-                      }
-                    }
-                  }
-                }
-                """
+               {
+                 "key": %s,%s
+                 "servers": {
+               %s
+                 }%s
+               }
+               """
                 .formatted(
                         quoted(key),
                         servesHttp() ? ADMIN : "",
                         servers.keySet().stream().map(this::server).collect(joining(",\n")),
+                        addresses.isEmpty() ? "" : systems());
+    }
+
+    private String systems() {
+        return """
+               ,
+                 "cluster": {
+                   "system": {
+                     "ip": {
+                       "data": [%s],
+                       "config": {"interface": %s},
+                       "driver": "ip_driver",
+                       "kernel_lease": true,
+                       "no_quorum_policy": "stop"
+                     }
+                   }
+                 }\
+               """
+                .formatted(
                         addresses.stream().map(NewCluster::quoted).collect(joining(", ")),
                         quoted(networkInterface));
     }

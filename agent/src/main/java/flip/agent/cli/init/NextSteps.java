@@ -48,9 +48,12 @@ final class NextSteps {
         if (!copies.isEmpty()) {
             lines.add("Copy the file to each server:").addAll(copies);
         }
+        if (!cluster.addresses().isEmpty()) {
+            lines.add(
+                    "If a server has such an address already, name it in `prefer` first"
+                            + " (docs/guides/operating.md).");
+        }
         lines.add(
-                "If a server has such an address already, name it in `prefer` first"
-                        + " (docs/guides/operating.md).",
                 "On each server, open port "
                         + cluster.port()
                         + " for UDP and TCP, and start the agent if the host is ready:",
@@ -62,6 +65,11 @@ final class NextSteps {
             lines.add(
                     "Or open http://localhost:" + port + " in a browser, through a tunnel:",
                     "  ssh -L " + port + ":" + HttpSettings.DEFAULT_IP + ":" + port + " SERVER");
+        }
+        if (cluster.addresses().isEmpty()) {
+            lines.add(
+                    "Run a command on one server at a time, as root or in the group flip-elect:",
+                    "  flip elect /my/job -- COMMAND");
         }
         return lines.build();
     }

@@ -110,6 +110,7 @@ class InitCommandTest {
     @ValueSource(
             strings = {
                 SERVERS + REST,
+                SERVERS + " --elections-only",
                 "a=a.example b=b.example c=c.example --no-arbiter --port 1" + REST,
                 "a=fd00::1 b=fd00::2 c=fd00::3 d=fd00::4 --address fd00::50/64,10.0.0.9/24"
                         + " --interface bond0.7",
@@ -122,6 +123,14 @@ class InitCommandTest {
 
         assertThat(reading).isInstanceOf(ReadResult.Accepted.class);
         assertThat(reading.problems()).isEmpty();
+    }
+
+    @Test
+    void aClusterForElectionsHasNoSystem() throws IOException {
+        Ended ended = init("--elections-only", Optional.of(SERVERS + "\n"));
+
+        assertThat(ended.out()).contains("flip elect").doesNotContain("address", "only votes");
+        assertThat(written()).contains("10.0.0.3").doesNotContain("system");
     }
 
     @Test
@@ -220,6 +229,7 @@ class InitCommandTest {
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5/33 | is not a prefix length",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5,10.0.0.5/24 | is the same",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 127.0.0.2 | cannot move",
+                "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --elections-only | takes no --address or --interface",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --interface e:1 | no network",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --interface e,f | no network",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --port 0 | 1 to 65535, not 0"
