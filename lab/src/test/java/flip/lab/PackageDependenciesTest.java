@@ -63,7 +63,7 @@ class PackageDependenciesTest {
             cli.migrate -> cli.common config config.json dump
             cli.cluster -> cli.common api config config.json script
             cli         -> cli.common cli.demo cli.doctor cli.init cli.migrate cli.cluster
-            cli         -> api config config.json disk driver dump plugins script
+            cli         -> api config config.json disk driver dump net plugins script
             """;
 
     /** Each may also use the core. */

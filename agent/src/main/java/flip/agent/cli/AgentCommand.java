@@ -1,9 +1,15 @@
 package flip.agent.cli;
 
+import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** Runs the agent of this server. */
 @Command(
@@ -21,18 +27,39 @@ import picocli.CommandLine.Mixin;
             "3:It left before everything was handed over.",
             "70:An invariant was broken. `flip release` gives up what is still held."
         },
-        footer = {"  flip agent", "  flip agent --config web.json --name web1"})
+        footer = {
+            "  flip agent",
+            "  flip agent --config web.json --name web1",
+            "  flip agent --dev"
+        })
 final class AgentCommand implements Callable<Integer> {
     private final Commands.AgentRunner agents;
 
+    @Spec private CommandSpec spec = CommandSpec.create();
+
     @Mixin private ServerOptions server = new ServerOptions();
+
+    @Option(
+            names = "--dev",
+            description =
+                    "Run a cluster of one server on loopback, to try elections. Needs neither root nor a file. Listens on FLIP_ELECT_SOCKET, if that is set.")
+    private boolean dev;
 
     AgentCommand(Commands.AgentRunner agents) {
         this.agents = agents;
     }
 
     @Override
-    public Integer call() {
-        return agents.run(server.config(), server.id());
+    public Integer call() throws CliException {
+        if (!dev) {
+            return agents.run(server.config(), server.id());
+        }
+        ParseResult given = spec.commandLine().getParseResult();
+        if (given.hasMatchedOption("--config") || given.hasMatchedOption("--name")) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--dev makes its own configuration: leave out --config and --name, or --dev");
+        }
+        return DevServer.ofEnvironment().run(agents, spec.commandLine().getOut());
     }
 }
