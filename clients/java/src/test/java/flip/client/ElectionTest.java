@@ -1,0 +1,387 @@
+package flip.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The client against a scripted socket. Its clocks stand still unless a test moves them. */
+@Timeout(60)
+class ElectionTest {
+    @TempDir Path folder;
+
+    private final AtomicReference<Timestamp> now = new AtomicReference<>(new Timestamp(0, 0));
+    private final Supplier<Timestamp> clock = now::get;
+    private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    private final List<Election> elections = new ArrayList<>();
+    private final List<ScriptedAgent> agents = new ArrayList<>();
+    private final CompletableFuture<Boolean> unblock = new CompletableFuture<>();
+    private ServerSocketChannel server;
+    private ElectionOptions options;
+
+    @BeforeEach
+    void listen() throws IOException {
+        options = ElectionOptions.defaults().withSocket(folder.resolve("socket"));
+        server =
+                ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                        .bind(UnixDomainSocketAddress.of(options.socket));
+    }
+
+    @AfterEach
+    void closeAll() throws IOException {
+        unblock.complete(true);
+        server.close();
+        for (ScriptedAgent agent : agents) {
+            agent.close();
+        }
+        elections.forEach(Election::close);
+    }
+
+    @Test
+    void aPauseOfHalfTheTtlKeepsTheToken() throws Exception {
+        Election election = join();
+        ScriptedAgent agent = elect(7);
+
+        advance(5000, 5000);
+        assertThat(election.isSelected()).isFalse();
+        agent.permit(agent.expect("ping"));
+        awaitRead(agent);
+
+        assertThat(election.token()).hasValue(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 0", "0, 1000", "1000, -3600000"})
+    void eitherClockEndsThePermit(long monotonic, long wall) throws Exception {
+        Election election = join();
+        ScriptedAgent agent = elect(7);
+
+        advance(monotonic, wall);
+        assertThat(election.token()).isEmpty();
+        agent.expect("ping");
+        advance(250, 250);
+
+        expectCalls("deselected", "DISCONNECTED");
+    }
+
+    @Test
+    void aBufferedPermitSelectsNobody() throws Exception {
+        Election election = join();
+        ScriptedAgent agent = accept();
+        JsonObject join = agent.expect("join");
+        JsonObject ping = agent.expect("ping");
+
+        advance(11_000, 11_000);
+        agent.permit(ping);
+        agent.select(join, 7);
+        awaitRead(agent);
+
+        assertThat(election.isSelected()).isFalse();
+        agent.close();
+        expectCalls("DISCONNECTED");
+        elect(8);
+    }
+
+    @Test
+    void withoutAQuorumThePermitRunsOutAndTheReasonIsToldOnce() throws Exception {
+        Election election = join();
+        ScriptedAgent agent = elect(7);
+
+        for (int i = 0; i < 3; i++) {
+            advance(250, 250);
+            agent.send(
+                    "{'event':'wait','reason':'no_quorum','message':'m','n':"
+                            + agent.expect("ping").number("n")
+                            + "}");
+        }
+        expectCalls("NO_QUORUM");
+        awaitRead(agent);
+        assertThat(election.remaining()).hasMillis(250);
+        advance(250, 250);
+
+        expectCalls("deselected", "DISCONNECTED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'event':'error','code':'closed','message':'m'}",
+                "HTTP/1.1 400",
+                "{'event':'permit'}",
+                "{'a':["
+            })
+    void aNewConnectionNeedsItsOwnPermit(String lastLine) throws Exception {
+        Election election = join();
+        elect(7).send(lastLine);
+        expectCalls("deselected", "DISCONNECTED");
+
+        ScriptedAgent agent = accept();
+        Map<String, JsonObject> requests = firstRequests(agent);
+        agent.select(Objects.requireNonNull(requests.get("join")), 8);
+        agent.send("{'event':'changed','ref':2,'leader':null}");
+        expectCalls("vacant");
+        assertThat(election.isSelected()).isFalse();
+        agent.permit(Objects.requireNonNull(requests.get("ping")));
+
+        expectCalls("selected 8");
+    }
+
+    @Test
+    void closeLeavesAfterASlowDeselectedAndPingsMeanwhile() throws Exception {
+        Election election =
+                join(
+                        call -> {
+                            if (call.equals("deselected")) {
+                                unblock.join();
+                            }
+                        });
+        ScriptedAgent agent = elect(7);
+
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(election::close);
+        expectCalls("deselected");
+        advance(250, 250);
+        agent.expect("ping");
+        assertThat(election.isSelected()).isFalse();
+        unblock.complete(true);
+
+        agent.expect("leave");
+        agent.send("{'event':'left','ref':1}");
+        closing.get();
+    }
+
+    @Test
+    void aListenerMayCloseAndThrow() throws Exception {
+        join(
+                call -> {
+                    elections.get(0).close();
+                    throw new AssertionError("thrown on purpose");
+                });
+
+        ScriptedAgent agent = elect(7);
+
+        expectCalls("deselected");
+        agent.expect("leave");
+    }
+
+    @Test
+    void aBlockedListenerDelaysNoOtherElection() throws Exception {
+        join(call -> unblock.join());
+        ScriptedAgent agent = elect(7);
+
+        join();
+        agent.select(agent.expect("join"), 8);
+
+        expectCalls("selected 8");
+    }
+
+    @Test
+    void aThousandElectionsShareAConnectionWithoutCrowdingOutItsPings() throws Exception {
+        for (int i = 0; i < 1000; i++) {
+            join();
+        }
+        ScriptedAgent agent = accept();
+
+        int sincePing = 0;
+        for (int joins = 0; joins < 1000; ) {
+            JsonObject request = agent.next();
+            if (request.has("n")) {
+                agent.permit(request);
+                sincePing = 0;
+            } else {
+                agent.select(request, ++joins);
+                assertThat(++sincePing).isLessThanOrEqualTo(Permit.MAX_REQUESTS_IN_FLIGHT);
+            }
+        }
+
+        await().forever().until(() -> elections.stream().allMatch(Election::isSelected));
+    }
+
+    @Test
+    void anotherTtlGetsItsOwnConnection() throws Exception {
+        join();
+        elect(7);
+
+        options = options.withTtl(Duration.ofMillis(2500));
+        join();
+
+        assertThat(accept().expect("join").text("ttl")).isEqualTo("2.5");
+    }
+
+    @Test
+    void aRefusedJoinIsRepeatedWithANewRef() throws Exception {
+        join();
+        ScriptedAgent agent = accept();
+        firstRequests(agent);
+
+        agent.send("{'event':'error','ref':1,'code':'limit','message':'m'}");
+        expectCalls("LIMIT");
+        advance(1000, 1000);
+
+        assertThat(agent.expect("join").number("ref")).isEqualTo(2);
+    }
+
+    @Test
+    void aMissingAgentIsLoggedOnceAndAwaited() throws Exception {
+        Logger logger = Logger.getLogger("flip.client");
+        List<String> logged = new CopyOnWriteArrayList<>();
+        logger.setFilter(entry -> logged.add(entry.getMessage()));
+        Path hidden = Files.move(options.socket, folder.resolve("hidden"));
+
+        join();
+        join();
+        expectCalls("NO_AGENT", "NO_AGENT");
+        logger.setFilter(null);
+        Files.move(hidden, options.socket);
+
+        accept().expect("join");
+        assertThat(logged)
+                .singleElement()
+                .asString()
+                .contains("no agent listens on " + options.socket);
+    }
+
+    @Test
+    void textsAreEscapedAndUnknownEventsAndFieldsIgnored() throws Exception {
+        options = options.withValue("\"é\\\n");
+        join();
+        ScriptedAgent agent = accept();
+        assertThat(agent.expect("join").text("value")).isEqualTo(options.value);
+
+        agent.send("{'event':'new', 'list': [1.5e3, {'a': []}, true]}");
+        agent.send(
+                "{'event':'changed','ref':1,'leader':{'id':'\\u003d\\t','value':'é','server':'a','token':'9223372036854775807','new':1}}");
+
+        expectCalls(new Leader("=\t", "é", "a", Long.MAX_VALUE).toString());
+    }
+
+    @Test
+    void badArgumentsThrowWithTheBound() {
+        assertThatThrownBy(() -> options.withId("é".repeat(33)))
+                .hasMessage("the id may have at most 64 bytes, but has 66");
+        assertThatThrownBy(() -> options.withValue("x".repeat(513)))
+                .hasMessageContaining("512 bytes");
+        assertThatThrownBy(() -> options.withTtl(Duration.ofMillis(1999)))
+                .hasMessageContaining("2 to 3600 s");
+        assertThatThrownBy(() -> options.withTtl(Duration.ofSeconds(3601)))
+                .hasMessageContaining("2 to 3600 s");
+        for (String path : List.of("", "a b", "é", "x".repeat(129))) {
+            assertThatThrownBy(() -> Election.join(path, options, new ElectionListener() {}))
+                    .hasMessageContaining("1 to 128");
+        }
+    }
+
+    private Election join() {
+        return join(call -> {});
+    }
+
+    private Election join(Consumer<String> reaction) {
+        Consumer<String> record =
+                call -> {
+                    calls.add(call);
+                    reaction.accept(call);
+                };
+        ElectionListener listener =
+                new ElectionListener() {
+                    @Override
+                    public void selected(long token) {
+                        record.accept("selected " + token);
+                    }
+
+                    @Override
+                    public void deselected() {
+                        record.accept("deselected");
+                    }
+
+                    @Override
+                    public void changed(Leader leader) {
+                        record.accept(leader.toString());
+                    }
+
+                    @Override
+                    public void vacant() {
+                        record.accept("vacant");
+                    }
+
+                    @Override
+                    public void waiting(WaitReason reason) {
+                        ElectionListener.super.waiting(reason);
+                        record.accept(reason.code().name());
+                    }
+                };
+        Election election = Election.join("/" + elections.size(), options, listener, clock);
+        elections.add(election);
+        return election;
+    }
+
+    private ScriptedAgent accept() throws IOException {
+        ScriptedAgent agent = new ScriptedAgent(server);
+        agents.add(agent);
+        return agent;
+    }
+
+    private ScriptedAgent elect(long token) throws Exception {
+        ScriptedAgent agent = accept();
+        agent.select(agent.expect("join"), token);
+        agent.permit(agent.expect("ping"));
+        expectCalls("selected " + token);
+        return agent;
+    }
+
+    /** Reads a join and a ping. The ping comes first if the listener is still in deselected. */
+    private static Map<String, JsonObject> firstRequests(ScriptedAgent agent) throws IOException {
+        JsonObject first = agent.next();
+        JsonObject second = agent.next();
+        return Map.of(first.text("op"), first, second.text("op"), second);
+    }
+
+    /** Waits until the client has read all lines, and checks that they caused no callback. */
+    private void awaitRead(ScriptedAgent agent) throws Exception {
+        agent.send("{'event':'changed','ref':1,'leader':null}");
+        expectCalls("vacant");
+    }
+
+    private void expectCalls(String... expected) throws InterruptedException {
+        for (String call : expected) {
+            assertThat(calls.take()).isEqualTo(call);
+        }
+    }
+
+    private void advance(long monotonicMillis, long wallMillis) {
+        Connection connection = elections.get(0).connection;
+        synchronized (connection) {
+            now.updateAndGet(
+                    time ->
+                            new Timestamp(
+                                    time.monotonicNanos() + monotonicMillis * 1_000_000,
+                                    time.wallMillis() + wallMillis));
+            connection.wakeUp();
+        }
+    }
+}
