@@ -59,10 +59,11 @@ class PackageDependenciesTest {
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump net
             cli.doctor  -> cli.common api config config.json net script
+            cli.elect   -> cli.common api config driver script
             cli.init    -> cli.common config config.json
             cli.migrate -> cli.common config config.json dump
             cli.cluster -> cli.common api config config.json script
-            cli         -> cli.common cli.demo cli.doctor cli.init cli.migrate cli.cluster
+            cli         -> cli.common cli.demo cli.doctor cli.elect cli.init cli.migrate cli.cluster
             cli         -> api config config.json disk driver dump net plugins script
             """;
 
@@ -92,6 +93,7 @@ class PackageDependenciesTest {
             allow("flip.agent", List.of(name));
         }
         allow("flip.agent", core);
+        allow("flip.agent.cli.elect", List.of("flip.client"));
         allow("flip.agent", List.of("flip.plugin"));
         allow("flip.agent.plugins", List.of("flip.plugin"));
         addTable("flip.lab.", LAB_TABLE).forEach(name -> allow(name, core));

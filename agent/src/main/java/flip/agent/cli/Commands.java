@@ -9,6 +9,7 @@ import flip.agent.cli.common.PrintableWriter;
 import flip.agent.cli.common.TextColors;
 import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
+import flip.agent.cli.elect.ElectCommand;
 import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
 import flip.agent.config.DefaultPaths;
@@ -101,6 +102,7 @@ public final class Commands implements Runnable {
         }
         Collections.addAll(
                 commands,
+                new ElectCommand(),
                 new DoctorCommand(),
                 new ValidateCommand(),
                 new KeygenCommand(),

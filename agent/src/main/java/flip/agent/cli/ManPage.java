@@ -41,7 +41,13 @@ final class ManPage {
         section("NAME");
         text(name(command) + " - " + description.get(0));
         section("SYNOPSIS");
-        text(new Help(command, Help.defaultColorScheme(Ansi.OFF)).synopsis(0).strip());
+        if (usage.customSynopsis().length == 0) {
+            text(new Help(command, Help.defaultColorScheme(Ansi.OFF)).synopsis(0).strip());
+        }
+        for (String form : usage.customSynopsis()) {
+            text(form.strip());
+            page.append(".br\n");
+        }
         section("DESCRIPTION");
         for (String paragraph : description) {
             page.append(".PP\n");

@@ -42,14 +42,16 @@ public final class Durations {
         if (value instanceof Json.NumberNode number) {
             return millis(new BigDecimal(number.spelling()));
         }
-        if (value instanceof Json.TextNode text) {
-            Matcher matcher = SPELLING.matcher(text.value());
-            if (matcher.matches()) {
-                Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);
-                return millis(
-                        new BigDecimal(matcher.group(1))
-                                .multiply(BigDecimal.valueOf(unit.toMillis())));
-            }
+        return value instanceof Json.TextNode text ? parse(text.value()) : Optional.empty();
+    }
+
+    /** Reads a number with its unit. Empty when the text is not a duration. */
+    public static Optional<Duration> parse(String text) {
+        Matcher matcher = SPELLING.matcher(text);
+        if (matcher.matches()) {
+            Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);
+            return millis(
+                    new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.toMillis())));
         }
         return Optional.empty();
     }

@@ -28,7 +28,7 @@ public sealed interface DriverMessage {
      * @param rest what was asked for, or the reason why not
      */
     record Answer(long number, Verdict verdict, String rest) implements DriverMessage {
-        boolean ok() {
+        public boolean ok() {
             return verdict == Verdict.OK;
         }
     }

@@ -55,10 +55,15 @@ public final class ScriptResolver {
         record Missing(String reason) implements Found {}
     }
 
+    /** Returns the program of the driver of jobs. */
+    public static Path jobDriver() {
+        return Path.of(System.getProperty("flip.home", ""), "scripts/lib/jobs.pl");
+    }
+
     /** Returns the script of the first folder that has it, even if it cannot be run from there. */
     public Found find(String name) {
         if (name.equals(ResourceAgent.JOBS)) {
-            return check(Path.of(System.getProperty("flip.home", ""), "scripts/lib/jobs.pl"));
+            return check(jobDriver());
         }
         if (name.isBlank()) {
             return new Found.Missing("a script has an empty name: give it one");

@@ -123,6 +123,7 @@ class CommandsTest {
                 "doctor",
                 "validate",
                 "keygen",
+                "elect",
                 "agent",
                 "release",
                 "recover",
@@ -154,6 +155,10 @@ class CommandsTest {
                 "help stauts | flip: there is no command \"stauts\": did you mean \"status\"?",
                 "frobnicate | flip: there is no command \"frobnicate\"; see `flip --help`",
                 "status --jsn | flip: there is no option \"--jsn\": did you mean \"--json\"?",
+                "elect /a true | flip: write `flip elect PATH -- COMMAND`, or `flip elect PATH --watch`",
+                "elect /a --watch --id b | flip: --watch takes no command, --id, --value or --ttl",
+                "elect /a --json -- true | flip: --json needs --watch",
+                "elect /a --ttl 1 -- true | flip: the ttl must be 2 to 3600 s, but is 1.0 s",
                 "status all | flip: \"all\" is one argument too many; see `flip status --help`",
                 "debug replay | flip: Missing required parameter: 'FILE'; see `flip debug replay --help`",
             })

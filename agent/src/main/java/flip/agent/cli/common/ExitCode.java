@@ -26,5 +26,8 @@ public final class ExitCode {
     /** The command line is wrong: EX_USAGE of sysexits.h. */
     public static final int USAGE = 64;
 
+    /** {@code flip elect} has lost the lead: EX_TEMPFAIL of sysexits.h. */
+    public static final int DESELECTED = 75;
+
     private ExitCode() {}
 }

@@ -1,0 +1,108 @@
+package flip.agent.cli.elect;
+
+import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.TextColors;
+import flip.agent.os.Signals;
+import flip.client.Election;
+import flip.client.ElectionListener;
+import flip.client.ElectionOptions;
+import flip.client.Leader;
+import flip.client.WaitReason;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Waits until it leads a path, and then runs one command under the permit. */
+final class Candidate implements ElectionListener {
+    /** These end the wait, with the exit code of a shell. */
+    private static final Map<String, Integer> STOP_SIGNALS =
+            Map.of("HUP", 129, "INT", 130, "TERM", 143);
+
+    /** A terminal sends these to the whole process group. */
+    private static final Set<String> GROUP_SIGNALS = Set.of("INT", "WINCH");
+
+    private final String path;
+    private final PrintWriter err;
+    private final CompletableFuture<Election> election = new CompletableFuture<>();
+
+    /** Empty if a signal came first. */
+    private final CompletableFuture<OptionalLong> token = new CompletableFuture<>();
+
+    private volatile int stopCode;
+
+    Candidate(String path, PrintWriter err) {
+        this.path = path;
+        this.err = err;
+    }
+
+    /** Returns the exit code of the command. */
+    int run(ElectionOptions options, List<String> command) throws CliException {
+        try {
+            JobDriver driver = JobDriver.start();
+            for (String name : List.of("HUP", "INT", "TERM", "USR1", "USR2", "WINCH")) {
+                Signals.on(name, () -> onSignal(name, driver));
+            }
+            Election joined = Election.join(path, options, this);
+            election.complete(joined);
+            OptionalLong won = token.join();
+            OptionalInt exitCode =
+                    won.isEmpty()
+                            ? OptionalInt.of(stopCode)
+                            : driver.run(
+                                    command,
+                                    Map.of("FLIP_TOKEN", String.valueOf(won.getAsLong())),
+                                    joined::remaining);
+            // E1: not after a failure. Leaving frees the lock at once, so the command must be gone.
+            joined.close();
+            return exitCode.orElseThrow(
+                    () ->
+                            new CliException(
+                                    ExitCode.DESELECTED,
+                                    "lost the lead of "
+                                            + path
+                                            + ", and stopped the command: the agent, its quorum or this process was away, or the server is drained"));
+        } catch (IOException e) {
+            throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void selected(long won) {
+        token.complete(OptionalLong.of(won));
+    }
+
+    @Override
+    public void deselected() {
+        election.join().close(); // Or the client would join again.
+    }
+
+    @Override
+    public void changed(Leader leader) {
+        // Only for a person: cron would mail this line.
+        if (!token.isDone() && TextColors.isTerminal(2)) {
+            ElectCommand.report(err, Watcher.describe(path, leader));
+        }
+    }
+
+    @Override
+    public void waiting(WaitReason reason) {
+        ElectCommand.report(err, "waiting: " + reason);
+    }
+
+    private void onSignal(String name, JobDriver driver) {
+        Integer code = STOP_SIGNALS.get(name);
+        if (code != null) {
+            stopCode = code;
+            token.complete(OptionalLong.empty());
+        }
+        if (token.getNow(OptionalLong.empty()).isPresent()) {
+            driver.signal(name, GROUP_SIGNALS.contains(name));
+        }
+    }
+}

@@ -1,0 +1,328 @@
+package flip.lab.e2e;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import flip.client.Election;
+import flip.client.ElectionListener;
+import flip.client.ElectionOptions;
+import flip.client.Leader;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code flip elect} and the Java client's example, with a real agent. */
+@Tag("e2e")
+@Timeout(120)
+@Isolated("A permit lasts one second, whatever the timings of the cluster.")
+class ElectCommandTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Starts two grandchildren that ignore TERM. One leaves the process group. */
+    private static final String STUBBORN =
+            "sh -c '(trap \"\" TERM; sleep 600 & a=$!; setsid sleep 600 & echo pids $a $!; wait) & wait'";
+
+    @TempDir static Path folder;
+
+    private static final Deque<Program> programs = new ArrayDeque<>();
+    private static int paths;
+
+    private final String path = nextPath();
+    private final List<Election> elections = new ArrayList<>();
+
+    @BeforeAll
+    static void startAgent() throws IOException {
+        start("exec flip agent --dev").awaitLine("flip is ready");
+    }
+
+    @AfterEach
+    void stopAllButTheAgent() throws InterruptedException {
+        elections.forEach(Election::close);
+        while (programs.size() > 1) {
+            programs.pop().kill();
+        }
+    }
+
+    @AfterAll
+    static void stopAgent() throws InterruptedException {
+        programs.pop().kill();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KILL, '', 137", "KILL, -, 137", "STOP, '', 75", "STOP, -, 75"})
+    void grandchildrenDieBeforeTheSuccessorStarts(String signal, String group, int exitCode)
+            throws Exception {
+        Program leader = elect("--ttl 2s -- " + STUBBORN);
+        CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
+
+        leader.signal(signal, group);
+
+        assertThat(survivors.get()).isEmpty();
+        if (signal.equals("STOP")) {
+            leader.signal("CONT", group);
+        }
+        leader.expectExit(exitCode);
+    }
+
+    @Test
+    void aKilledDriverTakesTheCommandWithIt() throws Exception {
+        Program leader = elect("-- " + STUBBORN);
+        CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
+
+        leader.process.children().forEach(ProcessHandle::destroyForcibly);
+
+        assertThat(survivors.get()).isEmpty();
+        leader.expectExit(1);
+    }
+
+    @Test
+    void theLockIsKeptUntilAllDescendantsHaveEnded() throws Exception {
+        Program leader =
+                elect(
+                        "-- sh -c 'trap \"\" TERM; (while kill -0 $$; do sleep 0.1; done; sleep 0.5) & echo pids $!; read line; exit 3'");
+        CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
+
+        leader.process.getOutputStream().close();
+
+        assertThat(survivors.get()).isEmpty();
+        leader.expectExit(3);
+    }
+
+    @Test
+    void ofEqualIdsTheFirstLeadsAndAWatcherSeesEach() throws Exception {
+        Program watcher = elect("--watch --json");
+        watcher.awaitLine("\"leader\":null");
+        Program first =
+                elect(
+                        "--id same --value first -- sh -c 'echo token $FLIP_TOKEN; echo pids $$; exec sleep 600'");
+        String token = first.awaitLine("token ");
+        CompletableFuture<List<String>> survivors = survivorsAtSuccession(first);
+        watcher.awaitLine(
+                "{\"id\":\"same\",\"value\":\"first\",\"server\":\"dev\",\"token\":\""
+                        + token
+                        + "\"}");
+        assertThat(survivors).isNotDone();
+
+        first.signal("TERM", "");
+
+        first.expectExit(143);
+        assertThat(survivors.get()).isEmpty();
+        assertThat(elections.get(0).token().orElseThrow()).isGreaterThan(Long.parseLong(token));
+        watcher.awaitLine("\"id\":\"same\",\"value\":\"\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/etc/passwd, 126", "/no/such/program, 127"})
+    void aCommandThatCannotStartEndsAsInAShell(String command, int exitCode) throws Exception {
+        Program leader = elect("-- " + command);
+
+        leader.expectExit(exitCode);
+        leader.awaitLine(command);
+    }
+
+    @Test
+    void signalsArePassedOn() throws Exception {
+        Program leader =
+                elect(
+                        "-- sh -c 'for s in HUP INT USR1 USR2 WINCH; do trap \"echo got $s\" $s; done; echo ready; while :; do sleep 600 & wait; done'");
+        leader.awaitLine("ready");
+
+        for (String signal : List.of("HUP", "INT", "USR1", "USR2", "WINCH")) {
+            leader.signal(signal, "");
+            leader.awaitLine("got " + signal);
+        }
+    }
+
+    @Test
+    void theCommandSeesWhatItWouldSeeWithoutFlip() throws Exception {
+        Files.writeString(
+                folder.resolve("describe"),
+                """
+        env | grep -Ev '^(FLIP_TOKEN|FLIP_JOB|_|SHLVL)=' | sort
+        umask; pwd; printf '[%s]' "$@"
+        readlink /proc/$$/fd/[012]
+        echo END
+        """);
+        // Like journald's, this output is a socket.
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            start(
+                            """
+        exec >/dev/tcp/127.0.0.1/%s
+        umask 002; unset LC_ALL; export version=$'it\\'s\\n\\303\\251' FLIP_OWN=1
+        set -- sh describe '' "$version" -- --help '"${x}"'
+        "$@"; exec flip elect %s -- "$@"
+        """
+                                    .formatted(server.getLocalPort(), path))
+                    .expectExit(0);
+
+            try (Socket socket = server.accept()) {
+                String[] outputs =
+                        new String(socket.getInputStream().readAllBytes(), UTF_8)
+                                .split("END\n", -1);
+                assertThat(outputs[1]).contains("socket:").isEqualTo(outputs[0]);
+            }
+        }
+    }
+
+    @Test
+    void theCommandReadsTheTerminalAndGetsCtrlC() throws Exception {
+        Files.writeString(
+                folder.resolve("ask"),
+                "test -t 0 && test -t 1 && read line && echo \"read $line\" && exec sleep 600");
+        Program terminal =
+                start(
+                        "SHELL=/bin/sh exec script -qec 'exec flip elect "
+                                + path
+                                + " -- sh ask' /dev/null");
+        terminal.awaitLine("has a leader on dev");
+
+        terminal.type("hello\n");
+        terminal.awaitLine("read hello");
+        terminal.type("\003");
+
+        terminal.expectExit(130);
+    }
+
+    @Test
+    void aMissingAgentIsAwaitedAndALostOneStopsTheCommand() throws Exception {
+        String flip = "FLIP_ELECT_SOCKET=$PWD/other exec flip ";
+        Program leader = start(flip + "elect /a -- sh -c 'echo ready; sleep 600'");
+        leader.awaitLine("no agent listens on");
+        Program agent = start(flip + "agent --dev");
+        leader.awaitLine("ready");
+
+        agent.kill();
+
+        leader.expectExit(75);
+        leader.awaitLine("lost the lead of /a");
+    }
+
+    @Test
+    void theExampleOfTheJavaClientRunsOnTheJdkAlone() throws Exception {
+        Path client = Repository.root().resolve("clients/java");
+        Path example = client.resolve("examples/Worker.java");
+        assertThat(client.resolve("README.md")).content().contains(Files.readString(example));
+
+        Program worker =
+                start(
+                        "exec '%s/bin/java' -cp '%s/target/classes' '%s'"
+                                .formatted(System.getProperty("java.home"), client, example));
+        worker.awaitLine("working with token");
+        worker.signal("INT", "");
+
+        worker.awaitLine("no longer leading");
+        worker.expectExit(130);
+    }
+
+    /**
+     * Enters a second candidate. Once that leads, the result lists the printed pids that still run.
+     */
+    private CompletableFuture<List<String>> survivorsAtSuccession(Program leader)
+            throws IOException, InterruptedException {
+        List<String> pids = List.of(leader.awaitLine("pids ").split(" ", -1));
+        Supplier<List<String>> running =
+                () -> pids.stream().filter(pid -> Files.exists(Path.of("/proc", pid))).toList();
+        CompletableFuture<List<String>> survivors = new CompletableFuture<>();
+        CountDownLatch joined = new CountDownLatch(1);
+        ElectionListener listener =
+                new ElectionListener() {
+                    @Override
+                    public void changed(Leader present) {
+                        joined.countDown();
+                    }
+
+                    @Override
+                    public void selected(long token) {
+                        survivors.complete(running.get());
+                    }
+                };
+        elections.add(
+                Election.join(
+                        path,
+                        ElectionOptions.defaults()
+                                .withId("same")
+                                .withSocket(folder.resolve("socket")),
+                        listener));
+        joined.await();
+        assertThat(running.get()).isEqualTo(pids);
+        return survivors;
+    }
+
+    private static String nextPath() {
+        return "/test/" + ++paths;
+    }
+
+    private Program elect(String arguments) throws IOException {
+        return start("exec flip elect " + path + " " + arguments);
+    }
+
+    private static Program start(String script) throws IOException {
+        List<String> words = new ArrayList<>(Daemon.NEW_SESSION);
+        words.addAll(List.of("bash", "-c", script));
+        Path log = Files.createTempFile(folder, "output", "");
+        ProcessBuilder builder =
+                new ProcessBuilder(words)
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile());
+        builder.environment().put("PATH", Repository.root() + "/bin:" + System.getenv("PATH"));
+        builder.environment().put("FLIP_JAR", Repository.root() + "/agent/target/flip.jar");
+        builder.environment().put("FLIP_ELECT_SOCKET", folder + "/socket");
+        programs.push(new Program(builder.start(), log));
+        return programs.element();
+    }
+
+    private record Program(Process process, Path log) {
+        /** Waits for a line with this text, and returns the rest of it. */
+        String awaitLine(String text) throws IOException {
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(20))
+                    .untilAsserted(() -> assertThat(log).content().contains(text));
+            String output = Files.readString(log);
+            return output.substring(output.indexOf(text) + text.length())
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+        }
+
+        void type(String keys) throws IOException {
+            process.getOutputStream().write(keys.getBytes(UTF_8));
+            process.getOutputStream().flush();
+        }
+
+        /** Sends a signal. With the prefix "-", the whole process group gets it. */
+        void signal(String name, String prefix) {
+            Command.run("sh", "-c", "kill -s " + name + " -- " + prefix + process.pid());
+        }
+
+        void expectExit(int code) throws IOException, InterruptedException {
+            assertThat(process.waitFor()).as(Files.readString(log)).isEqualTo(code);
+        }
+
+        void kill() throws InterruptedException {
+            process.destroyForcibly().waitFor();
+        }
+    }
+}
