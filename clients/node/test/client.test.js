@@ -241,6 +241,16 @@ test('select waits for a new permit if fn has blocked the event loop', () => {
   assert.equal(log.at(-1), 'select v,a,7');
 });
 
+test('the answer to an older ping counts from that ping', () => {
+  const { candidate, runtime, socket } = joined();
+  socket.grant('7');
+
+  runtime.advance(1000);
+  socket.reply({ event: 'permit', n: 1 });
+
+  assert.equal(candidate.isSelected(), false);
+});
+
 // Losses
 
 test('a deposed leader rejoins, needs a new permit, and does not run fn again', () => {

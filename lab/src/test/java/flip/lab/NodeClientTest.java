@@ -1,37 +1,19 @@
 package flip.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.lab.e2e.Command;
-import flip.lab.e2e.Repository;
-import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
+import flip.lab.e2e.NodeJs;
 import org.junit.jupiter.api.Test;
 
-/** Runs the tests of clients/node, which are written for Node's own test runner. */
+/** Runs the unit tests of clients/node, which are written for Node's own test runner. */
 class NodeClientTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
-
-    @BeforeEach
-    void requireNode() {
-        String check = "process.exit(parseInt(process.versions.node) >= 18 ? 0 : 1)";
-        assumeTrue(
-                Command.attempt("", TIMEOUT, "env", "node", "-e", check).exitCode() == 0,
-                "Node 18 or later is not installed");
-    }
-
     @Test
     void theClientWorksWithAScriptedSocket() {
-        assertPasses("client.test.js");
-    }
+        NodeJs.assumeInstalled();
 
-    private static void assertPasses(String name) {
-        String file = Repository.root().resolve("clients/node/test").resolve(name).toString();
+        String report = Command.run("node", NodeJs.file("test/client.test.js"));
 
-        Command.Result result = Command.attempt("", TIMEOUT, "node", file);
-
-        assertThat(result.exitCode()).as(result.output()).isZero();
-        assertThat(result.output()).containsPattern(" pass [1-9]");
+        assertThat(report).containsPattern(" pass [1-9]").contains(" fail 0");
     }
 }
