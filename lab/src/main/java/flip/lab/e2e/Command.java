@@ -19,6 +19,11 @@ public final class Command {
     /** Result of a command: its exit code, and everything that it printed, with errors. */
     public record Result(int exitCode, String output) {}
 
+    /** Returns whether a program is on the search path. */
+    public static boolean exists(String program) {
+        return attempt("", TIMEOUT, "sh", "-c", "command -v " + program).exitCode() == 0;
+    }
+
     /** Runs a command that has to succeed, and returns what it printed. */
     public static String run(String... words) {
         return feed("", words);

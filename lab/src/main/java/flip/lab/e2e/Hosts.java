@@ -1,6 +1,5 @@
 package flip.lab.e2e;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ public final class Hosts implements AutoCloseable {
     static final String SERVICE_NET6 = "fd00:90::/64";
 
     private static final int CLIENT = 254;
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
 
     private final Namespaces namespaces;
     private final Segment segment;
@@ -41,8 +39,7 @@ public final class Hosts implements AutoCloseable {
             return Optional.of("only root may make network namespaces here");
         }
         for (String tool : List.of("ip", "nft", "setsid")) {
-            if (Command.attempt("", COMMAND_TIMEOUT, "sh", "-c", "command -v " + tool).exitCode()
-                    != 0) {
+            if (!Command.exists(tool)) {
                 return Optional.of(
                         "the command " + tool + " is missing (Debian: iproute2, nftables)");
             }
