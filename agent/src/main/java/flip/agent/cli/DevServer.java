@@ -14,10 +14,13 @@ import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.net.FreePort;
 import flip.agent.os.FileAccess;
+import flip.agent.os.FlipVersion;
 import flip.agent.os.ShellQuoting;
+import flip.agent.os.SocketFile;
 import flip.agent.os.Threads;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -120,8 +123,10 @@ final class DevServer {
             if (socket.startsWith(userFolder())) {
                 createPrivate(userFolder());
             }
-            createPrivate(folder);
             DataDir.withoutAgents(folder.resolve("data")).ifPresent(DataDir::close);
+            // An ordinary agent would go on without this socket.
+            SocketFile.prepare(socket, folder);
+            createPrivate(folder);
             // The former port may be taken by now. Only a higher version can change it.
             long version = System.currentTimeMillis();
             new SideFile(config)
@@ -139,22 +144,24 @@ final class DevServer {
                     e.isInUse()
                             ? "another `flip agent --dev` runs there"
                             : String.valueOf(e.getMessage()));
+        } catch (AccessDeniedException e) {
+            throw refused("this user may not write " + e.getFile());
+        } catch (IOException e) {
+            throw refused(String.valueOf(e.getMessage()));
         }
         return config;
     }
 
-    private void createPrivate(Path path) throws CliException {
-        try {
+    private static void createPrivate(Path path) throws IOException {
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             Files.createDirectories(
                     path,
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
-        } catch (IOException e) {
-            throw refused("this user cannot make the folder " + path + " (" + e + ")");
         }
         // In a shared folder, another user may have been first.
         if (FileAccess.of(path, LinkOption.NOFOLLOW_LINKS).map(FileAccess::isOpen).orElse(true)) {
-            throw refused(path + " is a link, or other users can change it");
+            throw new IOException(path + " is a link, or other users can change it");
         }
     }
 
@@ -177,20 +184,29 @@ final class DevServer {
         }
     }
 
+    /** A source tree is not on the PATH. */
+    private static String launcher() {
+        return FlipVersion.sourceTree()
+                .map(it -> ShellQuoting.quoted(it.resolve("bin/flip")))
+                .orElse("flip");
+    }
+
     private String nextSteps() {
         return """
                flip is ready: one server, for development only. Ctrl-C stops it.
 
                Paste this into two other terminals. Stop the leader, and the other takes over:
                  export FLIP_ELECT_SOCKET=%s
-                 flip elect /demo -- sh -c 'echo "I lead with token $FLIP_TOKEN"; sleep 600'
+                 %s elect /demo -- sh -c 'echo "I lead with token $FLIP_TOKEN"; sleep 600'
 
                See who leads:
-                 flip status -s %s
+                 %s status -s %s
                  http://127.0.0.1:%s
                """
                 .formatted(
                         ShellQuoting.quoted(socket),
+                        launcher(),
+                        launcher(),
                         ShellQuoting.quoted(folder.resolve(ADMIN_SOCKET)),
                         httpPort);
     }

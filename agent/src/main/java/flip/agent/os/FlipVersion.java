@@ -1,5 +1,7 @@
 package flip.agent.os;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /** Version of flip. */
@@ -10,5 +12,12 @@ public final class FlipVersion {
     public static String ofJar() {
         return Optional.ofNullable(FlipVersion.class.getPackage().getImplementationVersion())
                 .orElse("unpackaged");
+    }
+
+    /** The source tree that flip was started from; empty when flip is installed. */
+    public static Optional<Path> sourceTree() {
+        return Optional.ofNullable(System.getProperty("flip.home"))
+                .map(Path::of)
+                .filter(home -> Files.exists(home.resolve("pom.xml")));
     }
 }

@@ -79,8 +79,12 @@ public final class SocketFile {
         }
     }
 
-    /** Creates the folder, and removes the socket of an agent that was killed. */
-    static void prepare(Path socket, Path trusted) throws IOException {
+    /**
+     * Creates the folder, and removes the socket of an agent that was killed.
+     *
+     * @throws IOException if no socket can be made there
+     */
+    public static void prepare(Path socket, Path trusted) throws IOException {
         if (socket.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
             throw new IOException(
                     "the path is too long, with more than " + MAX_PATH_BYTES + " bytes");

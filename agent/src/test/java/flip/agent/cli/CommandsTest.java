@@ -53,6 +53,15 @@ class CommandsTest {
         return new Ended(code, out.toString(), err.toString());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-c", "--name"})
+    void theDevAgentTakesNoFileOrName(String option) {
+        Ended ended = flip("agent", "--dev", option, "web1");
+
+        assertThat(ended.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ended.err()).contains("--dev makes its own configuration");
+    }
+
     @Test
     void aStackTraceCannotClearTheTerminal() {
         StringWriter printed = new StringWriter();

@@ -14,6 +14,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.SharedSecrets;
 import flip.agent.config.json.Problem;
 import flip.agent.os.FileAccess;
+import flip.agent.os.FlipVersion;
 import flip.agent.os.IpAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,7 +30,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
@@ -157,7 +157,7 @@ public final class InitCommand implements Callable<Integer> {
         out.println(target + " is written.");
         out.println(cluster.summary());
         out.println();
-        new NextSteps(target, sources(), HostAddress::isOfThisHost)
+        new NextSteps(target, FlipVersion.sourceTree(), HostAddress::isOfThisHost)
                 .lines(cluster)
                 .forEach(out::println);
         out.flush();
@@ -328,12 +328,5 @@ public final class InitCommand implements Callable<Integer> {
 
     private static CliException refused(String sentence) {
         return new CliException(ExitCode.USAGE, sentence);
-    }
-
-    /** The source tree that flip was started from; empty when flip is installed. */
-    private static Optional<Path> sources() {
-        return Optional.ofNullable(System.getProperty("flip.home"))
-                .map(Path::of)
-                .filter(home -> Files.exists(home.resolve("pom.xml")));
     }
 }
