@@ -143,6 +143,8 @@ final class Agent {
         this.elections =
                 new ElectionService(
                         settings.self(), commandExecutor.configReconciler()::requestView, broken);
+        adminService.setElectionSource(elections::report);
+        adminService.addProblemSource(this::electionProblems);
         agentShutdown.orElse(
                 EXIT_TIMEOUT,
                 () -> {
@@ -369,6 +371,12 @@ final class Agent {
         return Stream.concat(
                         configReloader.problems().stream(),
                         http.stream().flatMap(it -> it.problems().stream()))
+                .toList();
+    }
+
+    private List<Problem> electionProblems() {
+        return elections.socketFailure().stream()
+                .map(it -> Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it))
                 .toList();
     }
 

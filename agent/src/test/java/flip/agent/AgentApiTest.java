@@ -3,15 +3,23 @@ package flip.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ObjectArrays;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
+import flip.agent.cli.Commands;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.http.Exchange;
 import flip.agent.http.OpenApi;
 import flip.agent.net.FreePort;
 import flip.agent.os.Threads;
+import flip.client.Election;
+import flip.client.ElectionListener;
+import flip.client.ElectionOptions;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -19,7 +27,9 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +54,7 @@ class AgentApiTest {
     private static final String CONFIG =
             """
             {"key": "a key of sixteen or more", "gossip_interval": 100, "ping_timeout": 5000, "mature": 0,
+             "elections": {"socket": "../elect"},
              "data_dir": "data", "scripts_dir": "..", "admin": {"socket": "s", "http": {"port": %d}},
              "servers": {"web1": {"ip": "127.0.0.1", "port": %d, "systems": ["ip"]},
                          "web2": {"ip": "127.0.0.1", "port": %d, "systems": ["ip"]}},
@@ -52,10 +63,14 @@ class AgentApiTest {
 
     @TempDir private static Path folder;
     private static final Map<Agent, CompletableFuture<Integer>> agents = new LinkedHashMap<>();
+    private static final List<Election> elections = new ArrayList<>();
     private static final InetSocketAddress TCP =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.onLoopback());
 
-    /** Both agents want one HTTP port, and web1 gets it. Then web2 is drained over TCP. */
+    /**
+     * Both agents want one HTTP port and one election socket, and web1 gets them. Then web2 is
+     * drained over TCP.
+     */
     @BeforeAll
     static void startAndDrain() throws IOException {
         assertThat(
@@ -77,10 +92,26 @@ class AgentApiTest {
         waitUntil(() -> asAdmin("GET /v1/failovers", "").body().contains("acquired"));
         waitUntil(() -> asAdmin("GET /health/ip/10.0.0.50", "").status() == 200);
         waitUntil(() -> !status("web1").orders().isEmpty());
+        joinElections();
+    }
+
+    /** Makes one path more than a status lists. Only the last one has a leader. */
+    private static void joinElections() {
+        ElectionListener listener = new ElectionListener() {};
+        for (int path = 0; path < ElectionReport.MAX_STATUS_PATHS; path++) {
+            elections.add(Election.watch("/" + path, electionOptions(), listener));
+        }
+        elections.add(Election.join("/db", electionOptions(), listener));
+        waitUntil(() -> status("web1").elections().locks() == 1);
+    }
+
+    private static ElectionOptions electionOptions() {
+        return ElectionOptions.defaults().withSocket(folder.resolve("elect"));
     }
 
     @AfterAll
     static void stop() {
+        elections.forEach(Election::close);
         agents.keySet().forEach(Agent::leave);
         agents.keySet().forEach(Agent::leave);
         agents.values().forEach(CompletableFuture::join);
@@ -132,6 +163,54 @@ class AgentApiTest {
                 () ->
                         status("web2").problems().stream()
                                 .anyMatch(it -> it.code() == ProblemCode.HTTP_UNAVAILABLE));
+    }
+
+    @Test
+    void aTakenElectionSocketIsAProblemInTheStatus() throws IOException {
+        assertThat(status("web2").problems())
+                .anyMatch(it -> it.code() == ProblemCode.ELECTION_SOCKET_FAILED);
+    }
+
+    @Test
+    void theStatusListsOnlySomePathsAndPrefersLocalLocks() {
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> {
+                            assertThat(printed("status"))
+                                    .contains("coordinator web1", "/8 ", "/db ", "and 1 more")
+                                    .doesNotContain("/9 ");
+                            assertThat(printed("status", "--elections")).contains("/9 ", "/db ");
+                        });
+    }
+
+    @Test
+    void theMetricsCountLeaders() {
+        try (Election election =
+                Election.join("/brief", electionOptions(), new ElectionListener() {})) {
+            waitUntil(election::isSelected);
+        }
+
+        // On a busy host, a leader may lose its permit before it leaves.
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(asAdmin("GET /metrics", "").body())
+                                        .contains(
+                                                "flip_election_locks 1.0",
+                                                "flip_election_watchers 10.0")
+                                        .containsPattern("flip_leaders_elected_total [1-9]")
+                                        .containsPattern("flip_leaders_deposed_total\\S+ [1-9]"));
+    }
+
+    private static String printed(String... command) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        Commands.run(
+                ObjectArrays.concat(command, "--socket=" + socket("web1")),
+                (config, id) -> 0,
+                out,
+                out);
+        return text.toString();
     }
 
     private static void start(String id, String config) throws IOException {

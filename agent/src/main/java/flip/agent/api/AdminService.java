@@ -12,6 +12,9 @@ public interface AdminService {
     /** Reports the latest snapshot of this server, with its age. Never waits for the node. */
     StatusReport status();
 
+    /** Reports the elections with all paths of this server. Does not block. */
+    ElectionReport elections();
+
     /**
      * Previews the plan with these servers down and those up, as JSON: owners by system and datum.
      *

@@ -65,6 +65,14 @@ public enum ProblemCode {
     FAILBACK_WAITING(Severity.NOTICE, "Run `flip failback` to end the wait."),
     RELEASE_SLOW(Severity.WARNING, "Make `down` faster, or raise `guard`."),
 
+    // Elections.
+    ELECTIONS_STALLED(
+            Severity.ERROR,
+            "Check the load of that server, and the network to it. If it lasts, restart its agent."),
+    ELECTION_SOCKET_FAILED(
+            Severity.ERROR,
+            "Repair the cause, or correct `elections.socket`. Then restart the agent."),
+
     // Addresses and network.
     ADDRESS_CONFLICT(
             Severity.ERROR,

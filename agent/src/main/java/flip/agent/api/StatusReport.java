@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param layers what protects each system that this server carries, by its name
  * @param counters of events since the start, by name
  * @param disk whether the persistent state can be written
+ * @param elections of the programs on this server
  */
 public record StatusReport(
         String server,
@@ -66,7 +68,13 @@ public record StatusReport(
         Map<String, DriverReport> drivers,
         Map<String, LayersReport> layers,
         Map<String, Long> counters,
-        Disk disk) {
+        Disk disk,
+        ElectionReport elections) {
+    public StatusReport {
+        // After an upgrade, the commands are newer than the running agent.
+        elections = Objects.requireNonNullElse(elections, ElectionReport.NONE);
+    }
+
     /** Verdict on the cluster, as this server sees it. */
     public enum Health {
         /** All servers are up, and each datum is where the plan says. */
@@ -128,7 +136,7 @@ public record StatusReport(
      * @param problems problems that the server tells all others: data_missing, detour, other_file
      * @param settled the epoch for which the server last said that it settled; -1 for none
      * @param suspected whether the agent suspects it, because it does not answer
-     * @param arbiter whether it only votes, and carries no system
+     * @param arbiter whether it only votes, while other servers carry systems
      * @param checks agreed result of its checks, for each system that it carries
      * @param links of another server, its addresses as heard from here; of this server, its probed
      *     interfaces
@@ -325,7 +333,8 @@ public record StatusReport(
                 drivers,
                 layers,
                 counters,
-                disk);
+                disk,
+                elections);
     }
 
     /** The text that is sent. */

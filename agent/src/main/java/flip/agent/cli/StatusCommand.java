@@ -1,5 +1,7 @@
 package flip.agent.cli;
 
+import flip.agent.api.ApiJson;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
@@ -44,6 +46,12 @@ public final class StatusCommand implements Callable<Integer> {
                             + " agent is killed.")
     private boolean details;
 
+    @Option(
+            names = "--elections",
+            description =
+                    "Show only the elections, with all paths of this server. --json adds the values.")
+    private boolean elections;
+
     @Option(names = "--watch", description = "Show it again every second, until interrupted.")
     private boolean watch;
 
@@ -76,6 +84,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     private String shown(AdminClient.Response answer, TextColors textColors) throws CliException {
         StatusReport report = answer.as(StatusReport::fromJson);
+        if (elections) {
+            return shownElections(textColors);
+        }
         if (json) {
             return answer.body();
         }
@@ -85,6 +96,13 @@ public final class StatusCommand implements Callable<Integer> {
             lines.addAll(table.details(report));
         }
         return String.join("\n", lines) + "\n";
+    }
+
+    private String shownElections(TextColors textColors) throws CliException {
+        AdminClient.Response answer = client.get("/v1/elections");
+        ElectionReport report = answer.as(text -> ApiJson.read(text, ElectionReport.class));
+        ElectionTable table = new ElectionTable(textColors, Terminal.columns());
+        return json ? answer.body() : String.join("\n", table.lines(report)) + "\n";
     }
 
     private void print(String text) {

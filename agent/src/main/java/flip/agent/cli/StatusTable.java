@@ -45,6 +45,9 @@ final class StatusTable {
         addProblems(lines, report.warnings(), textColors::faint);
         add(lines, data(report));
         add(lines, servers(report));
+        if (usesElections(report)) {
+            addElections(lines, report);
+        }
         return lines;
     }
 
@@ -55,7 +58,20 @@ final class StatusTable {
         lines.add(Terminal.wrapped(agreement(report), columns));
         add(lines, connections(report));
         add(lines, layers(report));
+        if (!usesElections(report)) {
+            addElections(lines, report);
+        }
         return lines;
+    }
+
+    /** A cluster without systems has no other use. */
+    private static boolean usesElections(StatusReport report) {
+        return report.elections().pathCount() > 0 || report.systems().isEmpty();
+    }
+
+    private void addElections(List<String> lines, StatusReport report) {
+        lines.add("");
+        lines.addAll(new ElectionTable(textColors, columns).lines(report.elections()));
     }
 
     /** Problems in a row that have the same remedy share it. */
@@ -108,11 +124,19 @@ final class StatusTable {
                                 ? textColors.warning(verdict)
                                 : textColors.bad(verdict))
                 + (report.phase().equals("running") ? "" : ", " + report.phase())
-                + (reached == servers ? ", all " + servers : ", " + reached + " of " + servers)
-                + " servers reached"
+                + reach(reached, servers)
                 + (report.health() == Health.CRITICAL
                         ? ""
                         : ", tolerates " + failures(report.failuresTolerated()));
+    }
+
+    private static String reach(long reached, int servers) {
+        if (servers == 1) {
+            return ", the only server";
+        }
+        return (reached == servers ? ", all " : ", " + reached + " of ")
+                + servers
+                + " servers reached";
     }
 
     /** Names the first data, as a part of the first line. An alert often shows no other line. */

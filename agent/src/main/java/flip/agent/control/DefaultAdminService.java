@@ -7,6 +7,7 @@ import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.api.ConfigReport;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Explanation;
 import flip.agent.api.Failover;
@@ -52,6 +53,7 @@ public final class DefaultAdminService implements AdminService {
     private final StatusReader statusReader = new StatusReader();
     private volatile Optional<EventJournal> events = Optional.empty();
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
+    private volatile Supplier<ElectionReport> elections = () -> ElectionReport.NONE;
 
     /**
      * Begins without a node.
@@ -89,7 +91,17 @@ public final class DefaultAdminService implements AdminService {
 
     @Override
     public StatusReport status() {
-        return statusReader.read(link.running(), drivers);
+        return statusReader.read(link.running(), drivers, elections);
+    }
+
+    /** Sets the source of reports on elections, which must not block. */
+    public void setElectionSource(Supplier<ElectionReport> source) {
+        elections = source;
+    }
+
+    @Override
+    public ElectionReport elections() {
+        return elections.get();
     }
 
     @Override

@@ -3,6 +3,7 @@ package flip.agent.control;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
@@ -44,7 +45,10 @@ final class StatusReader {
         problemSources.add(source);
     }
 
-    synchronized StatusReport read(RunningNode node, Supplier<Map<String, DriverStatus>> drivers) {
+    synchronized StatusReport read(
+            RunningNode node,
+            Supplier<Map<String, DriverStatus>> drivers,
+            Supplier<ElectionReport> elections) {
         NodeSnapshot snapshot = node.snapshot();
         // Before the report is built, or a slow reader would look like a stalled node.
         Duration age = snapshot.age();
@@ -56,7 +60,8 @@ final class StatusReader {
                 || !last.agentProblems().equals(agentProblems)
                 || last.snapshotNanos() != snapshot.nanos()
                 || System.nanoTime() - last.builtNanos() > CACHE_TTL.toNanos()) {
-            StatusReport report = build(node, snapshot, drivers.get(), agentProblems);
+            StatusReport report =
+                    build(node, snapshot, drivers.get(), elections.get(), agentProblems);
             last = new Cached(snapshot.nanos(), System.nanoTime(), agentProblems, report);
             cached = last;
         }
@@ -67,6 +72,7 @@ final class StatusReader {
             RunningNode node,
             NodeSnapshot snapshot,
             Map<String, DriverStatus> states,
+            ElectionReport elections,
             List<Problem> agentProblems) {
         NodeStatus status = snapshot.status().get();
         ClusterSpec spec = snapshot.clusterSpec();
@@ -74,6 +80,7 @@ final class StatusReader {
                 ImmutableMap.copyOf(Maps.transformValues(states, StatusReader::toReport));
         List<Problem> problems = new ArrayList<>(node.hostProblems());
         problems.addAll(agentProblems);
+        problems.addAll(ElectionStalls.find(elections, spec.configuration().timing()));
         NodeStatus.ServerStatus self = status.servers().get(status.self());
         if (self != null
                 && self.problems().contains(Header.Problem.OTHER_FILE)
@@ -97,7 +104,8 @@ final class StatusReader {
                         snapshot.time(),
                         spec.configuration().file().version(),
                         spec.revision().constraints(),
-                        spec.systems().values()));
+                        spec.systems().values(),
+                        elections.abridged()));
     }
 
     /** Says why this server's own file is not in force. */

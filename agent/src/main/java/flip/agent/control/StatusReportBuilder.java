@@ -2,6 +2,7 @@ package flip.agent.control;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableCollection;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
 import flip.agent.api.Resource;
 import flip.agent.api.Severity;
@@ -61,6 +62,7 @@ public final class StatusReportBuilder {
      * @param fileVersion {@code version} of the configuration in force
      * @param orders in force
      * @param systems in force
+     * @param elections as the status shows them
      */
     public record AgentPart(
             StatusReport.AgentProcess agent,
@@ -74,7 +76,8 @@ public final class StatusReportBuilder {
             Instant time,
             long fileVersion,
             List<Constraint> orders,
-            Collection<SystemSpec> systems) {}
+            Collection<SystemSpec> systems,
+            ElectionReport elections) {}
 
     /** Builds the report. */
     public static StatusReport report(NodeStatus status, AgentPart agentPart) {
@@ -116,7 +119,8 @@ public final class StatusReportBuilder {
                 agentPart.drivers(),
                 Collections.unmodifiableMap(agentPart.layers()),
                 Collections.unmodifiableMap(counters),
-                new Disk(status.persistedBehind(), agentPart.diskTrouble().orElse("")));
+                new Disk(status.persistedBehind(), agentPart.diskTrouble().orElse("")),
+                agentPart.elections());
     }
 
     private static Health health(List<Problem> problems) {
@@ -221,7 +225,7 @@ public final class StatusReportBuilder {
                 server.problems().stream().map(StatusReportBuilder::lower).toList(),
                 server.settled(),
                 server.suspected(),
-                server.voter() && checks.isEmpty(),
+                server.voter() && checks.isEmpty() && !agentPart.systems().isEmpty(),
                 Collections.unmodifiableMap(checks),
                 id.equals(status.self()) ? interfaces(agentPart) : paths(id, server, agentPart));
     }

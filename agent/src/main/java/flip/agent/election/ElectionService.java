@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.EventCode;
 import flip.agent.config.ElectionSettings;
 import flip.agent.os.SocketFile;
@@ -50,6 +51,7 @@ public final class ElectionService implements AutoCloseable {
     private final ElectionServer server;
     private final Runnable viewRequester;
     private final LeaderEvents events = new LeaderEvents();
+    private final ElectionReporter reporter = new ElectionReporter();
     private final ElectionLoop.Timer tickTimer;
     private final ElectionLoop.Timer statusTimer;
     private volatile Snapshot snapshot;
@@ -116,6 +118,11 @@ public final class ElectionService implements AutoCloseable {
      */
     public Optional<String> socketFailure() {
         return socketFailure;
+    }
+
+    /** Returns {@link #status} for the API, with all paths. Does not block. */
+    public ElectionReport report() {
+        return reporter.report(socket().map(Path::toString).orElse(""), status());
     }
 
     /** Returns the latest status, which lags by about 50 ms. Does not block. */
@@ -211,11 +218,13 @@ public final class ElectionService implements AutoCloseable {
 
         @Override
         public void elected(String path, Leader leader) {
+            reporter.countElected();
             events.elected(ElectionLoop.now(), path, leader);
         }
 
         @Override
         public void deposed(String path, Leader leader, EndReason reason) {
+            reporter.countDeposed(reason);
             events.deposed(ElectionLoop.now(), path, leader, reason);
         }
     }

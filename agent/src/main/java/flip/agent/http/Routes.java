@@ -50,6 +50,7 @@ final class Routes {
                 get("/v1/whoami", READ, Routes::whoami),
                 get("/v1/status", READ, request -> Response.json(200, service.status().toJson())),
                 get("/v1/events", READ, this::events, "after"),
+                get("/v1/elections", READ, request -> Response.ok(service.elections())),
                 get("/v1/failovers", READ, request -> Response.ok(service.failovers())),
                 get("/v1/plan", READ, this::plan, "down", "up"),
                 get("/v1/explain", READ, this::explain, "system", "datum"),

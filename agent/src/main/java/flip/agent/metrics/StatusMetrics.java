@@ -3,6 +3,7 @@ package flip.agent.metrics;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
@@ -33,6 +34,7 @@ final class StatusMetrics {
         servers();
         data();
         owners();
+        elections();
         problems();
         configuration();
         network();
@@ -122,6 +124,26 @@ final class StatusMetrics {
         }
         out.gauge("datum_owners_omitted", "Series of flip_datum_owner beyond its limit.")
                 .add(Math.max(0, series - MAX_OWNERS));
+    }
+
+    /** No path is a label: programs choose them, without a bound over time. */
+    private void elections() {
+        ElectionReport elections = status.elections();
+        out.flag("election_coordinator", "1 if this server grants the locks.")
+                .add(elections.coordinator().equals(status.server()));
+        out.gauge("election_connections", "Connections to the election socket.")
+                .add(elections.connections());
+        out.gauge("election_candidates", "Candidates on this server, with the leaders.")
+                .add(elections.candidates());
+        out.gauge("election_watchers", "Watchers on this server.").add(elections.watchers());
+        out.gauge("election_refs_limit", "Most candidates and watchers on this server.")
+                .add(elections.maxRefs());
+        out.gauge("election_locks", "Paths whose lock is on this server.").add(elections.locks());
+        out.counter("leaders_elected", "Leaders that began on this server.")
+                .add(elections.elected());
+        Family<Number> deposed =
+                out.counter("leaders_deposed", "Leaders that ended on this server.");
+        elections.deposed().forEach((reason, count) -> deposed.add(count, "reason", reason));
     }
 
     private void problems() {

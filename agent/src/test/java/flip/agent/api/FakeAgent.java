@@ -50,6 +50,11 @@ public interface FakeAgent extends AdminService {
     }
 
     @Override
+    default ElectionReport elections() {
+        return status().elections();
+    }
+
+    @Override
     default String plan(List<String> down, List<String> up) {
         throw new AssertionError("nobody asks for a plan");
     }

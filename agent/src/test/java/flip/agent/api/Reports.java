@@ -107,6 +107,7 @@ public final class Reports {
                         "ip", new LayersReport("ip_driver", false, "none"),
                         "jobs", new LayersReport("", false, "")),
                 Map.of("datagram_sent", 12L),
-                new StatusReport.Disk(0, ""));
+                new StatusReport.Disk(0, ""),
+                ElectionReport.NONE);
     }
 }

@@ -66,6 +66,44 @@ class StatusTableTest {
     }
 
     @Test
+    void electionsThatNobodyUsesAreOnlyInTheDetails() {
+        StatusTable table = new StatusTable(new TextColors(false), 80);
+
+        assertThat(table.lines(Reports.of(Health.HEALTHY)))
+                .noneMatch(it -> it.contains("elections"));
+        assertThat(shown()).containsOnlyOnce("elections: ");
+    }
+
+    @Test
+    void anOlderAgentMayReportNoElections() {
+        assertThat(shown("\"elections\"", "\"other\"")).contains("elections: no coordinator");
+    }
+
+    @Test
+    void electionsShowLeadersAndWaitsButNoControlCharacter() {
+        String text =
+                shown(
+                        "\"coordinator\": \"\"",
+                        "coordinator: flip1",
+                        "\"awaited_ms\": {}",
+                        "awaited_ms: {flip: 2, flip2: 3000}",
+                        "\"path_count\": 0",
+                        "path_count: 1000",
+                        "\"paths\": []",
+                        """
+                        paths: [{path: '/db', locked: true, leader: {id: 'a\\n\\u001b[2J', server: flip1, token: '7000001'}},
+                                {path: '/free', watchers: 1}]
+                        """);
+
+        assertThat(text)
+                .containsOnlyOnce("elections: coordinator flip1")
+                .contains("flip2 is awaited for 3", "and 998 more")
+                .doesNotContain("flip is awaited")
+                .containsPattern("/db +a\ufffd\ufffd\\[2J +flip1 +7000001 +lock")
+                .containsPattern("/free +none known .* watches");
+    }
+
+    @Test
     void aPipeGets80Columns() {
         assertThat(shown(Terminal.UNBOUNDED).lines()).allMatch(line -> line.length() <= 80);
     }

@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.Reports;
@@ -118,7 +119,8 @@ class StatusReportBuilderTest {
                         Instant.EPOCH,
                         status.configurationVersion(),
                         List.of(),
-                        List.of()));
+                        List.of(),
+                        ElectionReport.NONE));
     }
 
     private View view() {
