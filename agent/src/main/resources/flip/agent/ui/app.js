@@ -3,6 +3,7 @@
 import { html, render, useEffect, useErrorBoundary, useMemo, useState } from "./lib.js";
 import { Api } from "./api.js";
 import { Data } from "./data.js";
+import { Elections } from "./elections.js";
 import { Failovers } from "./failovers.js";
 import { Feed } from "./feed.js";
 import { ZONE, capitalize } from "./format.js";
@@ -64,8 +65,9 @@ function Overview() {
       <${Problems} />
       <${Orders} />
       <${Servers} tools=${pause} />
-      <${Data} />
-      <${Failovers} />
+      ${cluster.hasSystems && html`<${Data} />`}
+      <${Elections} />
+      ${cluster.hasSystems && html`<${Failovers} />`}
     </div>
     <footer>flip ${status.agent.version} on ${status.server}. Times are in ${ZONE}.</footer>
   `;

@@ -33,6 +33,7 @@ export function clusterOf(status) {
     data,
     servers,
     tints: new Map(servers.map(({ id }, index) => [id, `tint-${servers.length > TINTS ? 0 : index}`])),
+    hasSystems: Object.keys(status.systems).length > 0,
     isPaused: status.orders.some((order) => order.kind === "pause"),
     isStalled: status.problems.some((problem) => problem.code === "node_stalled"),
     now: Date.parse(status.time) + status.age_ms,

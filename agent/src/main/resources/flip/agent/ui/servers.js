@@ -33,7 +33,7 @@ function Card({ server }) {
 }
 
 function Tile({ server }) {
-  const { open } = usePage();
+  const { cluster, open } = usePage();
   const [tone, word] = conditionOf(server);
   const load = server.arbiter ? "only votes" : `holds ${number(server.data.length)}`;
   return html`
@@ -41,7 +41,7 @@ function Tile({ server }) {
       <button class="tile ${tone}" onClick=${() => open(html`<${ServerDialog} id=${server.id} />`)}>
         <${Icon} tone=${tone} />
         <b>${server.id}</b>
-        <small>${tone === "good" ? load : word}</small>
+        <small>${tone === "good" && cluster.hasSystems ? load : word}</small>
       </button>
     </li>
   `;
@@ -65,14 +65,18 @@ function Condition({ server }) {
 }
 
 function Details({ server }) {
+  const { cluster } = usePage();
   const drain = { command: server.isDrained ? "undrain" : "drain", server: server.id };
   const whatIf = html`<${WhatIf} server=${server} />`;
+  const systemFacts = html`
+    <dt>Holds</dt>
+    <dd><${Holdings} server=${server} /><${Awaited} server=${server} /></dd>
+    <dt>Checks</dt>
+    <dd><${Checks} server=${server} /></dd>
+  `;
   return html`
     <dl class="facts">
-      <dt>Holds</dt>
-      <dd><${Holdings} server=${server} /><${Awaited} server=${server} /></dd>
-      <dt>Checks</dt>
-      <dd><${Checks} server=${server} /></dd>
+      ${cluster.hasSystems && systemFacts}
       <dt>Links</dt>
       <dd><${Links} server=${server} /></dd>
     </dl>

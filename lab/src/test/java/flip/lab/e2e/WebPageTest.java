@@ -3,9 +3,16 @@ package flip.lab.e2e;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.Gson;
+import flip.client.Election;
+import flip.client.ElectionListener;
+import flip.client.ElectionOptions;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -21,6 +28,7 @@ class WebPageTest {
     private static final String VERDICT = "//h1/..";
     private static final String DIALOG = "//dialog";
     private static final String CLOSE = "//dialog//button[.='Close']";
+    private static final String ELECTIONS = "//section[@aria-label='Elections']";
     private static final String ORDERS = "//section[@aria-label='Orders in force']";
 
     @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
@@ -34,7 +42,15 @@ class WebPageTest {
                         "admin",
                         new Gson().toJsonTree(Map.of("http", Map.of("token_file", tokenFile))));
         try (Browser browser = new Browser(fixture.host(ARBITER), fixture.agents().folder())) {
-            fixture.agents().startAll();
+            fixture.agents().start("flip");
+            fixture.agents().start("flip1");
+            ClusterFile ofArbiter = file.copy();
+            ofArbiter
+                    .json()
+                    .add(
+                            "elections",
+                            new Gson().toJsonTree(Map.of("socket", electionSocket().toString())));
+            fixture.agents().start(ARBITER, ARBITER, ofArbiter);
             fixture.awaitAllUp();
             fixture.awaitStatus(ARBITER, status -> status.problems().isEmpty());
             browser.open("http://127.0.0.1:2280/");
@@ -42,6 +58,7 @@ class WebPageTest {
             browser.awaitText(VERDICT, "Healthy", "Tolerates 1 more failure");
 
             answersQuestionsWithoutAToken(browser);
+            showsElections(browser);
             assertThat(browser.consoleErrors()).isEmpty();
             drainsAfterAPreview(browser);
             showsAFailover(browser);
@@ -58,6 +75,49 @@ class WebPageTest {
         browser.click(button("Why here? " + FIRST));
         browser.awaitText(DIALOG, "It belongs to flip1");
         browser.click(CLOSE);
+    }
+
+    private void showsElections(Browser browser) {
+        assertThat(browser.run("return document.body.innerText").getAsString())
+                .doesNotContain("Elections");
+        ElectionOptions options =
+                ElectionOptions.defaults()
+                        .withSocket(electionSocket())
+                        .withId("\u202e" + MARKUP)
+                        .withValue(MARKUP);
+        List<Election> elections =
+                IntStream.rangeClosed(10, 20)
+                        .mapToObj(
+                                it ->
+                                        Election.join(
+                                                "/<b>" + it, options, new ElectionListener() {}))
+                        .toList();
+        try {
+            browser.awaitText(
+                    ELECTIONS,
+                    "/<b>10",
+                    "\ufffd" + MARKUP,
+                    "on flip2",
+                    MARKUP,
+                    "Coordinator flip",
+                    "11 locks");
+            // On a busy host, the programs may just be rejoining. The list then needs a refresh.
+            browser.click("//button[.='Show all 11 paths']");
+            browser.type(DIALOG + "//input", "b>20");
+            await().atMost(ClusterExtension.TIMEOUT)
+                    .until(
+                            () ->
+                                    browser.run(
+                                                    """
+                    const dialog = document.querySelector('dialog');
+                    if (dialog.querySelector('.empty')) dialog.querySelector('.path-search button').click();
+                    return dialog.innerText.includes('/<b>20');
+                    """)
+                                            .getAsBoolean());
+            browser.click(CLOSE);
+        } finally {
+            elections.forEach(Election::close);
+        }
     }
 
     private void drainsAfterAPreview(Browser browser) {
@@ -105,6 +165,10 @@ class WebPageTest {
         agent.kill();
         browser.awaitText(VERDICT, "Not live", "Lost the agent on flip2");
         browser.awaitText(button("Drain flip") + "[@disabled]", "Drain");
+    }
+
+    private Path electionSocket() {
+        return fixture.agents().socket("elect");
     }
 
     private static String card(String server) {
