@@ -169,7 +169,10 @@ final class CommandClient {
         if (!answer.differences().isEmpty()) {
             out().println();
         }
-        (table.isEmpty() ? List.of("Nothing moves.") : table.lines(colors, Terminal.columns()))
+        // A warning may tell of moves that an election decides.
+        String none =
+                answer.warnings().isEmpty() ? "Nothing moves." : "No move is known in advance.";
+        (table.isEmpty() ? List.of(none) : table.lines(colors, Terminal.columns()))
                 .forEach(out()::println);
         out().println();
         printWarnings(answer);
