@@ -143,6 +143,11 @@ class ElectCommandTest {
     }
 
     @Test
+    void noSignalIsBlocked() throws Exception {
+        elect("-- grep SigBlk /proc/self/status").awaitLine("SigBlk:\t0000000000000000");
+    }
+
+    @Test
     void signalsArePassedOn() throws Exception {
         Program leader =
                 elect(
@@ -160,20 +165,20 @@ class ElectCommandTest {
         Files.writeString(
                 folder.resolve("describe"),
                 """
-        env | grep -Ev '^(FLIP_TOKEN|FLIP_JOB|_|SHLVL)=' | sort
-        umask; pwd; printf '[%s]' "$@"
-        readlink /proc/$$/fd/[012]
-        echo END
-        """);
+                env | grep -Ev '^(FLIP_TOKEN|FLIP_JOB|_|SHLVL)=' | sort
+                umask; pwd; printf '[%s]' "$@"
+                readlink /proc/$$/fd/[012]
+                echo END
+                """);
         // Like journald's, this output is a socket.
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             start(
                             """
-        exec >/dev/tcp/127.0.0.1/%s
-        umask 002; unset LC_ALL; export version=$'it\\'s\\n\\303\\251' FLIP_OWN=1
-        set -- sh describe '' "$version" -- --help '"${x}"'
-        "$@"; exec flip elect %s -- "$@"
-        """
+                            exec >/dev/tcp/127.0.0.1/%s
+                            umask 002; unset LC_ALL; export version=$'it\\'s\\n\\303\\251' FLIP_OWN=1
+                            set -- sh describe '' "$version" -- --help '"${x}"'
+                            "$@"; exec flip elect %s -- "$@"
+                            """
                                     .formatted(server.getLocalPort(), path))
                     .expectExit(0);
 

@@ -43,18 +43,21 @@ final class JobDriver {
      */
     private static final String START_DRIVER =
             """
-        exec 7<&0 8>&1 9>&2 6<>"$2/requests" <"$2/requests" 6>&- 1<>"$2/replies" 2>&1
-        exec setsid "$1" "$2/lock"
-        """;
+            exec 7<&0 8>&1 9>&2 6<>"$2/requests" <"$2/requests" 6>&- 1<>"$2/replies" 2>&1
+            # Java 17 leaves QUIT blocked in its children. Only GNU's env can undo that.
+            unblock='env --default-signal=QUIT'
+            $unblock true 2>/dev/null || unblock=
+            exec setsid $unblock "$1" "$2/lock"
+            """;
 
     /** The launcher sets FLIP_CALLER. */
     private static final String START_JOB =
             """
-        echo "pid $$"
-        exec <&7 >&8 2>&9 7<&- 8>&- 9>&-
-        eval "unset FLIP_CALLER; $FLIP_CALLER"
-        exec "$@"
-        """;
+            echo "pid $$"
+            exec <&7 >&8 2>&9 7<&- 8>&- 9>&-
+            eval "unset FLIP_CALLER; $FLIP_CALLER"
+            exec "$@"
+            """;
 
     private static final Pattern PID = Pattern.compile("elect command: pid (\\d+)");
     private static final Pattern ENDED =
