@@ -114,6 +114,28 @@ class SystemdTest {
         assertThat(host.run("cat /run/flip.log")).contains("full").doesNotContain("read-only");
     }
 
+    @Test
+    void aMemberOfTheGroupIsElectedButCannotDrain() {
+        String elect = "flip elect /db -- printenv FLIP_TOKEN";
+        String stranger = "setpriv --reuid=65534 --regid=65534 --clear-groups ";
+        String member = "setpriv --reuid=65534 --regid=65534 --groups=flip-elect ";
+        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; chmod 1777 /tmp");
+        configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
+
+        host.run("systemctl start flip");
+        host.awaitSuccess("test -S /run/flip/flip.sock");
+
+        assertThat(host.run(member + elect)).containsPattern("(?m)^\\d+000001$");
+        assertThat(host.run("! " + member + "flip drain web1"))
+                .contains("user nobody may not use it");
+        assertThat(host.run("! " + member + "rm /run/flip-elect/socket"))
+                .contains("Permission denied");
+        host.run("! " + stranger + "test -w /run/flip-elect/socket");
+
+        host.run("systemctl stop flip");
+        assertThat(host.run(member + "ls -A /run/flip-elect")).isEmpty();
+    }
+
     private void configure(int version, String dataDir, String alive, String address) {
         host.write("/etc/flip/flip.json", FILE.formatted(version, key, dataDir, alive, address));
     }

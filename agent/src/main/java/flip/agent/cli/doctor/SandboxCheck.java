@@ -29,11 +29,17 @@ final class SandboxCheck {
     }
 
     static SandboxCheck of(List<SystemSpec> systems, Settings settings) {
+        List<Path> written =
+                new ArrayList<>(
+                        List.of(settings.dataDir(), FileAccess.folderOf(settings.adminSocket())));
+        if (settings.elections().isConfigured()) {
+            written.add(FileAccess.folderOf(settings.elections().socket()));
+        }
         return new SandboxCheck(
                 systems.stream()
                         .flatMap(spec -> Stream.of(Verb.values()).map(spec.resourceAgent()::name))
                         .toList(),
-                List.of(settings.dataDir(), FileAccess.folderOf(settings.adminSocket())));
+                written);
     }
 
     /** Warnings for a unit, by the output of {@code systemctl show}. */
