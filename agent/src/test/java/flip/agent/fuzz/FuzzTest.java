@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 import flip.membership.protocol.Message;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
+import flip.systems.election.PacketCodec;
+import flip.systems.election.Update;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -67,6 +69,18 @@ class FuzzTest {
         assertThat(kinds).contains(Message.Body.class.getPermittedSubclasses());
         assertThat(Target.WIRE.corpus()).anyMatch(FuzzTest::isPromise);
         assertThat(Target.PROMISE.corpus()).anyMatch(FuzzTest::isPromise);
+    }
+
+    @Test
+    void eachKindOfUpdateIsKeptInThePresentFormat() throws IOException, WireException {
+        Set<Class<?>> kinds = new LinkedHashSet<>();
+        for (Path file : Target.PACKETS.corpus()) {
+            PacketCodec.decode(Files.readAllBytes(file))
+                    .updates()
+                    .forEach(it -> kinds.add(it.getClass()));
+        }
+
+        assertThat(kinds).contains(Update.class.getPermittedSubclasses());
     }
 
     private static Optional<Class<?>> message(byte[] bytes) {

@@ -4,6 +4,8 @@ import flip.agent.cli.migrate.ImportFuzz;
 import flip.agent.control.CommandFuzz;
 import flip.agent.disk.PromiseFuzz;
 import flip.agent.driver.DriverFuzz;
+import flip.agent.election.LinesFuzz;
+import flip.agent.election.PacketsFuzz;
 import flip.agent.health.CheckFuzz;
 import flip.agent.http.AdminFuzz;
 import flip.agent.net.SealedFuzz;
@@ -33,7 +35,9 @@ enum Target {
     IMPORT(ImportFuzz::fuzzerTestOneInput, 2_000, 4_000),
     DRIVER(DriverFuzz::fuzzerTestOneInput, 1_000, 2_000),
     OUTPUT(OutputFuzz::fuzzerTestOneInput, 2_000, 2_000),
-    CHECK(CheckFuzz::fuzzerTestOneInput, 300, 2_000);
+    CHECK(CheckFuzz::fuzzerTestOneInput, 300, 2_000),
+    LINES(LinesFuzz::fuzzerTestOneInput, 2_000, 5_000),
+    PACKETS(PacketsFuzz::fuzzerTestOneInput, 2_000, 1_200);
 
     private static final Path RESOURCES =
             Path.of(System.getProperty("flip.repository", ".."), "agent/src/test/resources");

@@ -1,0 +1,41 @@
+package flip.agent.election;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServerStates;
+import flip.membership.protocol.View;
+import flip.systems.election.NodeState;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** States of a node that has a lease. */
+final class NodeStates {
+    static final ServerId A = new ServerId("a");
+    static final ServerId B = new ServerId("b");
+
+    private NodeStates() {}
+
+    static NodeState up(ServerId... servers) {
+        Incarnation first = new Incarnation(1, 1);
+        Map<ServerId, ServerState> states = new TreeMap<>();
+        for (ServerId server : servers) {
+            states.put(server, new ServerState(first, ServerState.State.UP, true));
+        }
+        View view =
+                new View(
+                        1,
+                        1,
+                        7,
+                        new ConfigVersion(0, 0),
+                        Duration.ZERO,
+                        servers.length,
+                        new ServerStates(states),
+                        ImmutableSortedSet.of());
+        return new NodeState(view, first, true, true, false, servers.length, ImmutableSet.of());
+    }
+}
