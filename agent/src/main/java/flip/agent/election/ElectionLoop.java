@@ -74,7 +74,7 @@ final class ElectionLoop implements Executor {
         return new Timer(task);
     }
 
-    /** Runs a last task, closes all sockets, and ends the thread. */
+    /** Runs a last task, and ends the thread. */
     void close(Runnable last) {
         if (!loop.isShuttingDown()) {
             loop.submit(() -> guarded(last)).awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());

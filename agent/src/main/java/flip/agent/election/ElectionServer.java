@@ -2,7 +2,9 @@ package flip.agent.election;
 
 import flip.membership.protocol.Moment;
 import flip.systems.election.ClientEvent;
+import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionEvent;
+import flip.systems.election.ElectionLimits;
 import flip.systems.election.EndReason;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.nio.NioIoOps;
@@ -179,7 +181,7 @@ final class ElectionServer {
         private final LineReader reader;
         private final EventWriter writer;
         private final IoRegistration registration;
-        private final ElectionLoop.Timer unreadTimer =
+        private final ElectionLoop.Timer closeTimer =
                 loop.newTimer(
                         () ->
                                 disconnect(
@@ -206,8 +208,7 @@ final class ElectionServer {
             try {
                 Optional<byte[]> line = reader.read();
                 if (line.isPresent()) {
-                    elector.accept(
-                            new ElectionEvent.Requested(id, RequestParser.parse(line.get())));
+                    submit(RequestParser.parse(line.get()));
                 }
             } catch (InvalidRequestException e) {
                 writer.add(EventEncoder.invalid(e));
@@ -220,6 +221,13 @@ final class ElectionServer {
             }
         }
 
+        private void submit(ClientRequest request) {
+            // The pings of a program that is gone must not prolong its locks.
+            if (!writer.hasFailed() || request instanceof ClientRequest.Leave) {
+                elector.accept(new ElectionEvent.Requested(id, request));
+            }
+        }
+
         void scheduleFlush() {
             unflushed.add(this);
             flushTimer.runBy(ElectionLoop.now());
@@ -227,10 +235,13 @@ final class ElectionServer {
 
         void flush() {
             writer.flush();
-            if (writer.unreadBytes() < EventWriter.MAX_UNREAD_BYTES) {
-                unreadTimer.cancel();
+            if (writer.hasFailed()) {
+                // Its lines may last for minutes. After this time, no leave among them matters.
+                closeTimer.runBy(ElectionLoop.now().plus(ElectionLimits.PERMIT));
+            } else if (writer.unreadBytes() < EventWriter.MAX_UNREAD_BYTES) {
+                closeTimer.cancel();
             } else {
-                unreadTimer.runBy(ElectionLoop.now().plus(ttls.apply(id)));
+                closeTimer.runBy(ElectionLoop.now().plus(ttls.apply(id)));
             }
             updateInterest();
         }
@@ -254,7 +265,7 @@ final class ElectionServer {
             connections.remove(id);
             ready.remove(this);
             unflushed.remove(this);
-            unreadTimer.cancel();
+            closeTimer.cancel();
             writer.finish(EventEncoder.closed(message));
             registration.cancel();
             try {

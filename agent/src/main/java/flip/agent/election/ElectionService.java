@@ -7,7 +7,6 @@ import com.google.common.collect.Maps;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.EventCode;
 import flip.agent.config.ElectionSettings;
-import flip.agent.os.SocketFile;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -55,7 +54,7 @@ public final class ElectionService implements AutoCloseable {
     private final ElectionLoop.Timer tickTimer;
     private final ElectionLoop.Timer statusTimer;
     private volatile Snapshot snapshot;
-    private volatile Optional<SocketFile> socket = Optional.empty();
+    private volatile Optional<ElectionSocket> socket = Optional.empty();
     private volatile Optional<String> socketFailure = Optional.empty();
 
     /**
@@ -89,7 +88,7 @@ public final class ElectionService implements AutoCloseable {
                 ImmutableSet.of(settings.socket(), ElectionSettings.fallbackSocket(dataDir))) {
             try {
                 ElectionSocket opened = ElectionSocket.open(path, dataDir, group);
-                socket = Optional.of(opened.file());
+                socket = Optional.of(opened);
                 loop.execute(() -> server.listen(opened.channel()));
                 log.info("the election socket is {}", path);
                 return;
@@ -109,7 +108,7 @@ public final class ElectionService implements AutoCloseable {
 
     /** Path of the socket in use; empty if there is none. */
     public Optional<Path> socket() {
-        return socket.map(SocketFile::path);
+        return socket.map(it -> it.file().path());
     }
 
     /**
@@ -145,18 +144,20 @@ public final class ElectionService implements AutoCloseable {
      */
     @Override
     public void close() {
-        try {
-            if (socket.isPresent()) {
-                socket.get().remove();
-            }
-        } catch (IOException e) {
-            log.warn("cannot remove the election socket: {}", e.getMessage());
-        }
+
         loop.close(
                 () -> {
                     server.disconnectAll("the agent stops");
                     events.flush();
                 });
+        try {
+            if (socket.isPresent()) {
+                socket.get().file().remove();
+                socket.get().channel().close();
+            }
+        } catch (IOException e) {
+            log.warn("cannot remove the election socket: {}", e.getMessage());
+        }
     }
 
     private void step(ElectionEvent event) {

@@ -35,6 +35,7 @@ final class EventWriter {
 
     private int deferredBytes;
     private boolean blocked;
+    private boolean failed;
 
     EventWriter(WritableByteChannel socket) {
         this.socket = socket;
@@ -80,6 +81,7 @@ final class EventWriter {
         } catch (IOException e) {
             // The reader ends the connection. A leave may still wait there.
             log.debug("a program takes no more events: {}", e.getMessage());
+            failed = true;
             buffer.clear();
             dropDeferred();
         }
@@ -94,6 +96,11 @@ final class EventWriter {
     /** Returns whether there is no room for more answers. */
     boolean isFull() {
         return buffer.readableBytes() >= MAX_UNREAD_BYTES;
+    }
+
+    /** Returns whether the program is gone, or has closed its input. */
+    boolean hasFailed() {
+        return failed;
     }
 
     int unreadBytes() {

@@ -4,6 +4,7 @@ import flip.agent.api.AdminService;
 import flip.agent.api.Tokens;
 import flip.agent.os.SocketFile;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -28,10 +30,12 @@ public final class AdminServer implements AutoCloseable {
 
     private final SocketFile file;
     private final EventLoopGroup group;
+    private final Channel listening;
 
-    private AdminServer(SocketFile file, EventLoopGroup group) {
+    private AdminServer(SocketFile file, EventLoopGroup group, Channel listening) {
         this.file = file;
         this.group = group;
+        this.listening = listening;
     }
 
     /**
@@ -71,9 +75,11 @@ public final class AdminServer implements AutoCloseable {
                         .channel(NioServerDomainSocketChannel.class)
                         .childHandler(connections);
         try {
-            return new AdminServer(
-                    SocketFile.create(socket, trusted, path -> bindForOwner(bootstrap, path)),
-                    group);
+            List<Channel> bound = new ArrayList<>();
+            SocketFile file =
+                    SocketFile.create(
+                            socket, trusted, path -> bound.add(bindForOwner(bootstrap, path)));
+            return new AdminServer(file, group, bound.get(0));
         } catch (IOException e) {
             shutDown(group);
             throw new IOException(
@@ -83,7 +89,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private static void bindForOwner(ServerBootstrap bootstrap, Path path) throws IOException {
+    private static Channel bindForOwner(ServerBootstrap bootstrap, Path path) throws IOException {
         ChannelFuture binding = bootstrap.bind(UnixDomainSocketAddress.of(path));
         if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())) {
             throw new IOException("no answer within " + BIND_TIMEOUT);
@@ -92,6 +98,7 @@ public final class AdminServer implements AutoCloseable {
             throw new IOException(binding.cause().getMessage(), binding.cause());
         }
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
+        return binding.channel();
     }
 
     /** Path of the socket. */
@@ -107,6 +114,7 @@ public final class AdminServer implements AutoCloseable {
         } catch (IOException e) {
             log.warn("cannot remove the management socket {}: {}", socket(), e.getMessage());
         }
+        listening.close().awaitUninterruptibly(BIND_TIMEOUT.toMillis());
         shutDown(group);
     }
 

@@ -13,6 +13,7 @@ class RestartKeysTest {
             {"id": "flip", "quorum": 1, "key": "a secret that is long enough",
              "log_level": "info", "data_dir": "/tmp/flip", "scripts_dir": "/tmp/scripts",
              "bind": "127.0.0.1", "admin": {"socket": "/tmp/flip.sock"},
+             "elections": {"socket": "/tmp/elect.sock"},
              "servers": {"flip": {"ip": "127.0.0.1", "port": 2200, "systems": ["ip"]}},
              "cluster": {"system": {"ip":
                {"alive": "ip_up", "down": "ip_down", "config": {"interface": "eth0"}, "data": ["10.0.0.9"]}}}}
@@ -29,6 +30,7 @@ class RestartKeysTest {
         "/tmp/flip\", /tmp/flop\", data_dir",
         "/tmp/scripts, /tmp/texts, scripts_dir",
         "/tmp/flip.sock, /tmp/flop.sock, admin.socket",
+        "/tmp/elect.sock, /tmp/other.sock, elections.socket",
         "'\"bind\": \"127.0.0.1\"', '\"bind\": \"127.0.0.2\"', bind",
         "2200, 2201, servers.flip.port"
     })

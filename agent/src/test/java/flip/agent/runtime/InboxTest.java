@@ -127,6 +127,22 @@ class InboxTest {
                         new Event.Reported(ImmutableList.of(LOST)));
     }
 
+    @Test
+    void aQuestionOfTheElectionsWaitsForTheEndOfADriver() {
+        Event ended = new Event.DriverEnded(NAME);
+        List<Event> seen = new ArrayList<>();
+
+        whileBusy(
+                () -> {
+                    Collections.nCopies(300, LOST).forEach(inbox::add);
+                    inbox.add(ended);
+                    channel.eventLoop()
+                            .execute(() -> inbox.afterDriverEnds(() -> seen.addAll(told)));
+                });
+
+        assertThat(seen).containsOnlyOnce(ended);
+    }
+
     /** Runs a task on the event loop, and then all that follows from it. */
     private void whileBusy(Runnable task) {
         channel.freezeTime();
