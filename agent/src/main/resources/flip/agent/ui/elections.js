@@ -14,7 +14,7 @@ const printable = (text) => text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, "\ufffd")
 export function Elections() {
   const { status, cluster } = usePage();
   const { paths, path_count } = status.elections;
-  if (path_count === 0 && cluster.hasSystems) return null;
+  if (!cluster.usesElections) return null;
   const showAll = html`<${Action} dialog=${html`<${AllPaths} />`}>Show all ${count(path_count, "path")}<//>`;
   return html`
     <${Section} title="Elections" tools=${path_count > paths.length && showAll}>
@@ -24,6 +24,11 @@ export function Elections() {
       </div>
     <//>
   `;
+}
+
+/** Completes the preview of a drain or a failure, whose plan has only data. */
+export function LeaderLoss({ server }) {
+  return usePage().cluster.usesElections && html`<p>Programs that lead on ${server} would lose their locks.</p>`;
 }
 
 function Summary({ server, socket, coordinator, awaited_ms, wait_reason, locks, candidates, watchers }) {

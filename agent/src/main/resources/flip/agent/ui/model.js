@@ -29,11 +29,14 @@ export function clusterOf(status) {
       awaited: data.filter((datum) => datum.intended.includes(id) && !datum.held.includes(id)),
       data: data.filter((datum) => datum.held.includes(id)),
     }));
+  const hasSystems = Object.keys(status.systems).length > 0;
   return {
     data,
     servers,
     tints: new Map(servers.map(({ id }, index) => [id, `tint-${servers.length > TINTS ? 0 : index}`])),
-    hasSystems: Object.keys(status.systems).length > 0,
+    hasSystems,
+    // A cluster without systems has no other use.
+    usesElections: status.elections.path_count > 0 || !hasSystems,
     isPaused: status.orders.some((order) => order.kind === "pause"),
     isStalled: status.problems.some((problem) => problem.code === "node_stalled"),
     now: Date.parse(status.time) + status.age_ms,

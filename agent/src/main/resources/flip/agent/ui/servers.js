@@ -1,6 +1,7 @@
 // The servers: a card for each of a few, or a tile for each of many.
 
 import { html } from "./lib.js";
+import { LeaderLoss } from "./elections.js";
 import { age, count, names, number } from "./format.js";
 import { byResource, conditionOf, movesOf } from "./model.js";
 import { Moves, OrderButton } from "./orders.js";
@@ -166,5 +167,5 @@ function WhatIf({ server: { id } }) {
       ${answer ? html`<${Moves} moves=${movesOf(cluster.data, answer)} />` : html`<${Pending} error=${error} />`}
     `;
   }
-  return html`<${Dialog} title="What if ${id} fails?">${outcome()}<//>`;
+  return html`<${Dialog} title="What if ${id} fails?">${outcome()}<${LeaderLoss} server=${id} /><//>`;
 }

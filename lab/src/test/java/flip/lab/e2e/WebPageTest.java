@@ -115,6 +115,10 @@ class WebPageTest {
                     """)
                                             .getAsBoolean());
             browser.click(CLOSE);
+
+            browser.click(card(ARBITER) + "//button[.='What if it fails?']");
+            browser.awaitText(DIALOG, "Programs that lead on flip2 would lose their locks");
+            browser.click(CLOSE);
         } finally {
             elections.forEach(Election::close);
         }
