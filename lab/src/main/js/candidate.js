@@ -1,5 +1,5 @@
 // Candidates for bin/bench elections: node candidate.js TTL PATHS short|longest
-// Prints "sees" for the first leader of each path, "leads" for each lock, and "lost" for each loss. Leaves on SIGTERM.
+// Prints "sees" for the first leader of each path, "leads INDEX" for each lock, and "lost" for each loss. Leaves on SIGTERM.
 'use strict';
 
 const vip = require('../../../../clients/node');
@@ -13,7 +13,7 @@ const candidates = Array.from({ length: Number(paths) }, (_, index) => {
     const options = { path: field(`/bench/${index}`, 128), id: field(id, 64), value: field(id, 512), ttl };
     const candidate = controller(options);
     candidate.once('change', () => console.log('sees'));
-    candidate.on('select', () => console.log('leads'));
+    candidate.on('select', () => console.log(`leads ${index}`));
     candidate.on('deselect', () => console.log('lost'));
     candidate.start();
     return candidate;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Command {@code bin/bench elections}: new leaders beside etcd, a flood, and many paths. */
 public final class Elections {
     private static final int DEFAULT_RUNS = 5;
-    private static final int MAX_RUNS_WITH_MANY_PATHS = 3;
+    private static final int MAX_RUNS_WITH_MANY_PATHS = 2;
     private static final int PATHS = 1_000;
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
@@ -24,6 +24,9 @@ public final class Elections {
 
     /** Time after a server's return in which flip grants nothing, with a margin. */
     private static final Duration REJOIN_TIME = Duration.ofSeconds(2);
+
+    /** Time in which all servers learn of 1,000 new leaders. That takes memory, too. */
+    private static final Duration AFTERMATH = Duration.ofSeconds(4);
 
     private static final String ABOUT_FAULTS =
             """
@@ -52,7 +55,7 @@ public final class Elections {
             """
             bin/bench elections [RUNS]
               measures four faults of a leader beside etcd, a flood of the election socket, and 1,000 paths
-              makes 5 runs in 10 minutes (at most 3 with 1,000 paths), and writes them to docs/internals/benchmarks.md
+              makes 5 runs in 10 minutes (at most 2 with 1,000 paths), and writes them to docs/internals/benchmarks.md
               needs root, and Debian's etcd-server, etcd-client and nodejs
             exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
             """;
@@ -217,21 +220,28 @@ public final class Elections {
 
             long crashed = System.nanoTime();
             victim.crash();
-            ProgramOutput.awaitLines(successors, flip.elected(), PATHS);
+            ProgramOutput.await(
+                    successors, "a leader for each path", () -> pathsLed(successors) == PATHS);
             long elected = System.nanoTime();
 
-            if (ProgramOutput.count(successors, FlipElections.LOST) > 0) {
-                throw new IllegalStateException(
-                        "a successor lost a lock, so a path may count twice");
-            }
+            BenchFixture.letPass(AFTERMATH);
+            double losses = ProgramOutput.count(successors, FlipElections.LOST);
             long moved = flip.cluster().awaitFailover(victim, crashed);
             double memory = Math.max(memoryBefore, maxMebibytes(flip, survivors));
             String name = fields + " fields";
             return List.of(
                     Samples.millis("crash to the last new leader", name, elected - crashed),
                     afterFailover(name, elected - moved),
+                    new Samples("locks that the new leaders lost", name, "", List.of(losses)),
                     new Samples("resident memory (bound: 128 MiB)", name, "MiB", List.of(memory)));
         }
+    }
+
+    private static long pathsLed(List<Daemon> programs) {
+        return programs.stream()
+                .flatMap(program -> program.lines(FlipElections.LEADS).stream())
+                .distinct()
+                .count();
     }
 
     private static Samples afterFailover(String contender, long nanos) {

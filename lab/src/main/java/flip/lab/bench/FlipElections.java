@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** flip with its documented timings. Candidates use the Node client. */
 final class FlipElections implements ElectionContender {
-    static final Pattern LEADS = Pattern.compile("^leads$");
+    static final Pattern LEADS = Pattern.compile("^leads ");
     static final Pattern LOST = Pattern.compile("^lost$");
 
     private static final Pattern SEES = Pattern.compile("^sees$");
