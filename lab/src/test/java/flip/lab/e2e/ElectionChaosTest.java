@@ -43,6 +43,16 @@ class ElectionChaosTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration POLL_PERIOD = Duration.ofMillis(50);
 
+    /**
+     * A long guard would outlast the permits of a lost server, and hide a grant that comes too
+     * early.
+     */
+    private static final Timings TIMINGS =
+            new Timings(
+                    Timings.TOLERANT.gossipInterval(),
+                    Timings.TOLERANT.pingTimeout(),
+                    Duration.ofMillis(100));
+
     /** Checks that each leader makes before the next step. Meanwhile a rival would show itself. */
     private static final int MIN_CHECKS = 10;
 
@@ -88,7 +98,7 @@ class ElectionChaosTest {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = new ElectionCluster(SERVERS, Timings.TOLERANT);
+        cluster = new ElectionCluster(SERVERS, TIMINGS);
         database = new PostgresServer(cluster.hosts().client());
         database.execute(SCHEMA);
         journal = new LeaderJournal(cluster.agents().folder().resolve("journal"));
