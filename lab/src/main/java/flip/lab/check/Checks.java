@@ -17,6 +17,7 @@ public final class Checks {
     private final ChosenViews chosenViews = new ChosenViews();
     private final NothingMovesInPartition partition;
     private final Stability stability = new Stability();
+    private final OneLeader oneLeader = new OneLeader();
     private final NoLoss noLoss;
     private final DocumentedTables tables;
     private final OneViewPerEpoch views = new OneViewPerEpoch(chosenViews);
@@ -148,6 +149,11 @@ public final class Checks {
     /** The check of I14, which must know what each document was made from. */
     public ConfirmedChangesSurvive orders() {
         return orders;
+    }
+
+    /** The check of E1 and E2, to which programs report. */
+    public OneLeader oneLeader() {
+        return oneLeader;
     }
 
     /** Number of events that were shown to invariants. */

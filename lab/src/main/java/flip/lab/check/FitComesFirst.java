@@ -7,6 +7,7 @@ import flip.systems.NodeStatus;
 import flip.systems.Run;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Leadership;
 import java.util.List;
 import java.util.Objects;
 
@@ -55,6 +56,7 @@ final class FitComesFirst implements Invariant {
                         .toList();
         List<ServerId> able =
                 up.stream()
+                        .filter(it -> !Leadership.lacksLock(spec, view, it))
                         .filter(it -> !view.isExcluded(it, spec.name(), group))
                         .filter(it -> view.fitness(it, spec.name()) != Fitness.UNFIT)
                         .toList();

@@ -120,11 +120,20 @@ public final class NoLoss {
             if (!conditions.failed().stream()
                             .allMatch(it -> isServedElsewhere(server, it, group -> true, status))
                     || !conditions.health().keySet().stream()
-                            .allMatch(it -> waitsForOperator(view, server, it))) {
+                            .allMatch(
+                                    it ->
+                                            waitsForOperator(view, server, it)
+                                                    || reportsOnlyItsRole(view, server, it))) {
                 return Optional.of(server + " still reports " + conditions);
             }
         }
         return Optional.empty();
+    }
+
+    /** Each server of a system that follows a path says whether it has the lock. */
+    private boolean reportsOnlyItsRole(View view, ServerId server, String system) {
+        SystemSpec spec = truth.document(view.configVersion()).systems().get(system);
+        return view.fitness(server, system) == Fitness.FIT && spec != null && spec.isFollower();
     }
 
     private boolean waitsForOperator(View view, ServerId server, String system) {

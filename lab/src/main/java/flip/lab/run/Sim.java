@@ -143,13 +143,14 @@ public final class Sim {
     private void line(Report report) {
         out.printf(
                 Locale.ROOT,
-                "seed %d: %d servers (%d do not vote), %d s, %d steps, %d views, trace %016x%s%n",
+                "seed %d: %d servers (%d do not vote), %d s, %d steps, %d views, %d leaders, trace %016x%s%n",
                 report.seed(),
                 report.servers(),
                 report.onlookers(),
                 report.elapsed().toSeconds(),
                 report.steps(),
                 report.views(),
+                report.leaders(),
                 report.hash(),
                 report.violation()
                         .map(

@@ -136,6 +136,9 @@ final class SimOptions {
             description = "Switches these rules off.")
     private List<Rule> off = new ArrayList<>();
 
+    @Option(names = "--no-elections", description = "Leaves out elections and their programs.")
+    private boolean noElections;
+
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
     private boolean help;
 
@@ -260,7 +263,7 @@ final class SimOptions {
                                     timing.get(3),
                                     timing.get(4)));
         }
-        return swarm;
+        return noElections ? swarm : swarm.withElections();
     }
 
     /** Returns the options that shape the runs. A replay needs them again. */
@@ -272,7 +275,8 @@ final class SimOptions {
                         + format("--only", only)
                         + format("--without", without)
                         + format("--always", always)
-                        + format("--off", off))
+                        + format("--off", off)
+                        + (noElections ? " --no-elections" : ""))
                 .strip();
     }
 

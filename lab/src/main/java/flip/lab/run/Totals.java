@@ -18,6 +18,7 @@ final class Totals {
         long messages = reports.stream().mapToLong(Report::messages).sum();
         long views = reports.stream().mapToLong(Report::views).sum();
         long scripts = reports.stream().mapToLong(Report::scripts).sum();
+        long leaders = reports.stream().mapToLong(Report::leaders).sum();
         long checks = reports.stream().mapToLong(Report::checks).sum();
         Optional<Report> slowest =
                 reports.stream().max(Comparator.comparingDouble(Report::boundUsed));
@@ -27,7 +28,7 @@ final class Totals {
         return String.format(
                 Locale.ROOT,
                 "%d seeds, %d simulated s in %.1f s: %d steps (%d a second), %d messages, %d views,"
-                        + " %d scripts, %d checks, longest convergence %.0f %% of its bound (seed %d)%n"
+                        + " %d scripts, %d leaders, %d checks, longest convergence %.0f %% of its bound (seed %d)%n"
                         + "faults: %s%n%d violations",
                 reports.size(),
                 seconds,
@@ -37,6 +38,7 @@ final class Totals {
                 messages,
                 views,
                 scripts,
+                leaders,
                 checks,
                 100 * slowest.map(Report::boundUsed).orElse(0.0),
                 slowest.map(Report::seed).orElse(0L),

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 final class Clock {
     /** Most by which the rate of a clock differs from virtual time. */
-    private static final double MAX_DRIFT = 0.004;
+    static final double MAX_DRIFT = 0.004;
 
     private static final long FARTHEST_NANOS = 1_000_000_000_000_000L;
 

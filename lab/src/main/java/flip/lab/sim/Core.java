@@ -5,6 +5,7 @@ import flip.membership.protocol.Moment;
 import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.World;
+import flip.systems.election.NodeState;
 import flip.systems.placement.Plan;
 import java.util.List;
 
@@ -25,6 +26,9 @@ interface Core {
 
     /** Status for operators, and for the checkers. */
     NodeStatus status(Moment now);
+
+    /** State for elections. */
+    NodeState electionState(Moment now);
 
     /** Plan that is in force. */
     Plan plan();

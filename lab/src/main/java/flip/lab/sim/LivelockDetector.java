@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import flip.lab.check.Violation;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
 
 /** Limits how often a node does a step, and so finds endless loops of messages. */
 final class LivelockDetector {
@@ -21,7 +20,7 @@ final class LivelockDetector {
     private long steps;
 
     /** Counts a step. */
-    void step(long nowNanos, ServerId server, Event event) {
+    void step(long nowNanos, ServerId server, Object event) {
         atOnce = nowNanos == lastNanos ? atOnce + 1 : 0;
         lastNanos = nowNanos;
         inWindow = nowNanos / WINDOW_NANOS == window ? inWindow + 1 : 0;

@@ -5,6 +5,8 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
+import flip.systems.election.Packet;
+import flip.systems.election.PacketCodec;
 
 /**
  * Reads messages and state files from bytes. What a server of this version wrote can always be
@@ -16,6 +18,14 @@ final class MessageDecoder {
     static Message message(byte[] bytes) {
         try {
             return Wire.decode(bytes);
+        } catch (WireException e) {
+            throw broken(e);
+        }
+    }
+
+    static Packet packet(byte[] bytes) {
+        try {
+            return PacketCodec.decode(bytes);
         } catch (WireException e) {
             throw broken(e);
         }

@@ -32,7 +32,7 @@ final class Network {
     }
 
     private final Simulation simulation;
-    private final RandomGenerator random;
+    private final RandomGenerator messageRandom;
     private final Receiver receiver;
     private final TreeMap<ServerId, Integer> indices = new TreeMap<>();
     private final int[][] cuts;
@@ -46,7 +46,7 @@ final class Network {
     Network(Simulation simulation, List<ServerId> servers, Receiver receiver) {
         this.simulation = simulation;
         this.receiver = receiver;
-        random = simulation.random("network");
+        messageRandom = simulation.random("network");
         servers.forEach(server -> indices.put(server, indices.size()));
         cuts = new int[servers.size()][servers.size()];
         extraNanos = new long[servers.size()][servers.size()];
@@ -59,20 +59,31 @@ final class Network {
         bytes += packet.length;
         largest = Math.max(largest, packet.length);
         simulation.trace().count(simulation.nowNanos(), Arrays.hashCode(packet));
-        if (judge.decide(from, to, message) == Delivery.DROP) {
-            return;
-        }
-        if (isCut(from, to) || random.nextDouble() < networkConditions.loss()) {
-            return;
-        }
-        carry(from, to, packet);
-        if (networkConditions.duplication() > 0
-                && random.nextDouble() < networkConditions.duplication()) {
-            carry(from, to, packet);
+        if (judge.decide(from, to, message) == Delivery.DELIVER) {
+            transmit(
+                    from,
+                    to,
+                    messageRandom,
+                    () -> receiver.arrived(to, MessageDecoder.message(packet)));
         }
     }
 
-    private void carry(ServerId from, ServerId to, byte[] packet) {
+    /**
+     * Draws the fate of any packet from those random numbers, and runs the action for each copy
+     * that arrives.
+     */
+    void transmit(ServerId from, ServerId to, RandomGenerator random, Runnable arrival) {
+        if (isCut(from, to) || random.nextDouble() < networkConditions.loss()) {
+            return;
+        }
+        carry(from, to, random, arrival);
+        if (networkConditions.duplication() > 0
+                && random.nextDouble() < networkConditions.duplication()) {
+            carry(from, to, random, arrival);
+        }
+    }
+
+    private void carry(ServerId from, ServerId to, RandomGenerator random, Runnable arrival) {
         long delay =
                 networkConditions.delayNanos()
                         + extraNanos[index(from)][index(to)]
@@ -87,7 +98,7 @@ final class Network {
                 delay,
                 () -> {
                     if (!isCut(from, to)) {
-                        receiver.arrived(to, MessageDecoder.message(packet));
+                        arrival.run();
                     }
                 });
     }

@@ -11,6 +11,7 @@ import flip.systems.NodeStatus;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.election.NodeState;
 import flip.systems.placement.Plan;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,11 @@ final class RealCore implements Core {
     @Override
     public NodeStatus status(Moment now) {
         return node.status(now);
+    }
+
+    @Override
+    public NodeState electionState(Moment now) {
+        return node.electionState(now);
     }
 
     @Override

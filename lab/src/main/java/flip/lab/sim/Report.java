@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param messages sent messages
  * @param views chosen views
  * @param scripts script runs
+ * @param leaders leaders of elections
  * @param checks events that were shown to invariants
  * @param boundUsed largest share of the bound of I6 that a convergence took
  * @param faults faults that the run could have
@@ -35,6 +36,7 @@ public record Report(
         long messages,
         long views,
         long scripts,
+        long leaders,
         long checks,
         double boundUsed,
         ImmutableSet<Fault> faults,

@@ -38,6 +38,11 @@ record SimConfig(
         return Roster.of(servers).voters();
     }
 
+    /** Whether a system follows the leader of an election. */
+    boolean hasFollower() {
+        return systems.stream().anyMatch(SystemSpec::isFollower);
+    }
+
     boolean has(ServerId server) {
         return servers.stream().anyMatch(it -> it.id().equals(server));
     }

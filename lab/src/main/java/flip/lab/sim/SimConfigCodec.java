@@ -90,6 +90,7 @@ final class SimConfigCodec implements ClusterSpecReader {
             if (it.supervision().fence().isPresent()) {
                 line(text, "fence", it.supervision().fenceTimeout().toMillis());
             }
+            it.supervision().follow().ifPresent(path -> line(text, "follow", path));
             for (DataGroup group : it.groups()) {
                 line(
                         text,
@@ -172,6 +173,10 @@ final class SimConfigCodec implements ClusterSpecReader {
                 case "fence" ->
                         systems.computeIfPresent(
                                 system, (name, it) -> SimConfigs.withFence(it, millis(words, 1)));
+                case "follow" ->
+                        systems.computeIfPresent(
+                                system,
+                                (name, it) -> it.with(it.supervision().following(words.get(1))));
                 case "group" ->
                         systems.computeIfPresent(system, (name, it) -> with(it, group(words)));
                 default -> throw new IllegalArgumentException("no such line: " + line);

@@ -118,6 +118,16 @@ final class SimConfigs {
         return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
     }
 
+    /** Lets the systems under {@code stop} follow the leader of a path. */
+    static SimConfig following(SimConfig it, String path) {
+        ImmutableList.Builder<SystemSpec> systems = ImmutableList.builder();
+        for (SystemSpec spec : it.systems()) {
+            boolean stops = spec.policy() == SystemSpec.NoQuorumPolicy.STOP;
+            systems.add(stops ? spec.with(spec.supervision().following(path)) : spec);
+        }
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
+    }
+
     static SystemSpec withFence(SystemSpec spec, Duration timeout) {
         Supervision it = spec.supervision();
         return spec.with(

@@ -13,12 +13,26 @@ import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
 import flip.systems.catalog.DatumName;
+import flip.systems.election.NodeState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Host of one server: clock, disk, scripts and drivers. The process of a node may run on it. */
 final class SimHost implements Disk.Owner, Driver.Agent {
+    /** Something that runs on the host beside the node. */
+    interface Listener {
+        /** The node has taken a step. */
+        void stepped(SimHost host);
+
+        /** The agent's process is gone. */
+        void stopped(SimHost host);
+
+        /** All other processes are gone too. */
+        void crashed(SimHost host);
+    }
+
     private static final long VALIDATION_NANOS = 2_000_000;
 
     private final ServerId id;
@@ -43,6 +57,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     private final SimHealthChecks health;
     private final SimFences fences;
+    private final List<Listener> listeners = new ArrayList<>();
 
     private Optional<Core> core = Optional.empty();
     private String file;
@@ -101,6 +116,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                         () -> time.onHost(core.orElseThrow().leaseUntil()));
     }
 
+    void listen(Listener listener) {
+        listeners.add(listener);
+    }
+
     /** The process starts. */
     void start() {
         if (core.isPresent()) {
@@ -129,6 +148,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         stop();
         scripts.crash();
         leases.boot();
+        listeners.forEach(it -> it.crashed(this));
     }
 
     /** The process is killed. The host still holds what it held. */
@@ -164,6 +184,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         tick.forget();
         disk.cut();
         drivers.agentEnds();
+        listeners.forEach(it -> it.stopped(this));
     }
 
     /** The disk is lost. Only while no process runs. */
@@ -297,6 +318,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         if (core.isPresent()) {
             drivers.stepped(event, time.onHost(mine.leaseUntil()));
             fences.stepped(mine);
+            listeners.forEach(it -> it.stepped(this));
         }
         if (!mine.plan().view().configVersion().equals(planned)) {
             health.use(mine.plan());
@@ -366,6 +388,17 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** Time on the clock of the process. */
     Moment now() {
         return time.now();
+    }
+
+    /**
+     * Virtual time at which the clock of the process will show that, if the host does not sleep.
+     */
+    long whenNanos(Moment shown) {
+        return time.whenNanos(shown);
+    }
+
+    NodeState electionState() {
+        return core.isPresent() ? core.get().electionState(time.now()) : NodeState.NONE;
     }
 
     SimHealthChecks health() {

@@ -27,6 +27,7 @@ import java.util.random.RandomGenerator;
  * @param required faults that every run has
  * @param timings possible timings
  * @param chaosSpans most spans (L + g) with faults
+ * @param elections whether programs take part in elections
  */
 public record Swarm(
         ImmutableList<Integer> sizes,
@@ -34,7 +35,8 @@ public record Swarm(
         ImmutableSet<Fault> allowed,
         ImmutableSet<Fault> required,
         ImmutableList<Timing> timings,
-        int chaosSpans) {
+        int chaosSpans,
+        boolean elections) {
     /** Faults that were added later. Drawn last, so older seeds still give the same plans. */
     private static final ImmutableList<Fault> LATER =
             ImmutableList.of(Fault.FORGERY, Fault.NO_INTERFACE, Fault.STRAY_DATUM, Fault.UNFIT);
@@ -49,7 +51,9 @@ public record Swarm(
                     timing(100, 250, 60, 0, 3),
                     timing(2000, 6000, 1000, 3000, 0));
 
-    /** Family in which everything can happen. */
+    /**
+     * Family in which every fault can happen. It has no elections, which most controls do not need.
+     */
     public static final Swarm ALL =
             new Swarm(
                     ImmutableList.of(3, 4, 5, 7),
@@ -57,7 +61,8 @@ public record Swarm(
                     Sets.immutableEnumSet(EnumSet.allOf(Fault.class)),
                     ImmutableSet.of(),
                     TIMINGS,
-                    80);
+                    80,
+                    false);
 
     /** Creates timings from milliseconds. */
     public static Timing timing(long interval, long timeout, long guard, long mature, int pings) {
@@ -77,12 +82,13 @@ public record Swarm(
                 allowed,
                 required,
                 timings,
-                chaosSpans);
+                chaosSpans,
+                elections);
     }
 
     /** The same family, with at most that many servers that do not vote. */
     public Swarm onlookers(int most) {
-        return new Swarm(sizes, most, allowed, required, timings, chaosSpans);
+        return new Swarm(sizes, most, allowed, required, timings, chaosSpans, elections);
     }
 
     /** The same family, with no other faults than these. */
@@ -93,7 +99,13 @@ public record Swarm(
     /** The same family, with no other faults than these. */
     public Swarm allowing(EnumSet<Fault> faults) {
         return new Swarm(
-                sizes, mostOnlookers, Sets.immutableEnumSet(faults), required, timings, chaosSpans);
+                sizes,
+                mostOnlookers,
+                Sets.immutableEnumSet(faults),
+                required,
+                timings,
+                chaosSpans,
+                elections);
     }
 
     /** The same family, with these faults in every run. */
@@ -104,18 +116,30 @@ public record Swarm(
                 allowed,
                 Sets.immutableEnumSet(List.of(faults)),
                 timings,
-                chaosSpans);
+                chaosSpans,
+                elections);
     }
 
     /** The same family, with at most that many spans of faults. */
     public Swarm chaos(int mostSpans) {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, mostSpans);
+        return new Swarm(sizes, mostOnlookers, allowed, required, timings, mostSpans, elections);
     }
 
     /** The same family, with one of these timings. */
     public Swarm timings(Timing... some) {
         return new Swarm(
-                sizes, mostOnlookers, allowed, required, ImmutableList.copyOf(some), chaosSpans);
+                sizes,
+                mostOnlookers,
+                allowed,
+                required,
+                ImmutableList.copyOf(some),
+                chaosSpans,
+                elections);
+    }
+
+    /** The same family, with programs that take part in elections. */
+    public Swarm withElections() {
+        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, true);
     }
 
     /** Draws the plan of one run. */

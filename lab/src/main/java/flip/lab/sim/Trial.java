@@ -16,9 +16,13 @@ import java.util.random.RandomGenerator;
 final class Trial {
     private static final int QUIET_SPANS = 30;
 
+    /** Time for elections that cause views: a new term, and a few repeated requests for a view. */
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(20);
+
     private final Simulation simulation;
     private final Cluster cluster;
     private final Chaos chaos;
+    private final Optional<ElectionChaos> elections;
     private final Scenario plan;
     private final RandomGenerator random;
 
@@ -32,9 +36,14 @@ final class Trial {
         random = simulation.random("trial");
         links = simulation.random("links");
         plan = swarm.plan(simulation.random("plan"));
-        cluster = new Cluster(simulation, maker, rules, plan.simConfig());
+        SimConfig simConfig =
+                swarm.elections()
+                        ? ElectionChaos.drawFollowers(plan.simConfig(), simulation.random("follow"))
+                        : plan.simConfig();
+        cluster = new Cluster(simulation, maker, rules, simConfig);
         cluster.segment().drawWhetherShared();
         chaos = new Chaos(cluster, plan);
+        elections = swarm.elections() ? Optional.of(new ElectionChaos(cluster)) : Optional.empty();
     }
 
     /** For a control that needs more lost disks than a quorum can survive. */
@@ -55,7 +64,10 @@ final class Trial {
         try {
             tellPlan();
             phases();
-            new DegradedPhase(cluster).run(simulation.random("degraded"));
+            // I15 wants a new owner for all data, but a path may have no further candidate.
+            if (!cluster.simConfig().hasFollower()) {
+                new DegradedPhase(cluster).run(simulation.random("degraded"));
+            }
         } catch (Violation found) {
             violation = Optional.of(found);
             simulation
@@ -67,7 +79,7 @@ final class Trial {
 
     private void tellPlan() {
         simulation.trace().log(0, "!", () -> "faults: " + plan.faults());
-        SimConfigCodec.write(plan.simConfig())
+        SimConfigCodec.write(cluster.simConfig())
                 .lines()
                 .forEach(line -> simulation.trace().log(0, "!", () -> line));
     }
@@ -83,8 +95,10 @@ final class Trial {
         }
         for (int round = 0; round < plan.rounds(); round++) {
             chaos.begin();
+            elections.ifPresent(ElectionChaos::begin);
             cluster.run(cluster.longestBinding().multipliedBy(plan.chaosSpans()));
             chaos.end();
+            elections.ifPresent(ElectionChaos::end);
             recover();
             UnreachableServers left = UnreachableServers.some(cluster, chaos, random, links);
             simulation.trace().log(simulation.nowNanos(), "!", left::toString);
@@ -144,7 +158,7 @@ final class Trial {
 
     /** Life of a proposal and its last candidate; zero if nobody has proposed anything. */
     private Duration longestProposal() {
-        return happened(Fault.ORDERS) || happened(Fault.RECONFIGURE)
+        return happened(Fault.ORDERS) || happened(Fault.RECONFIGURE) || electionsCauseViews()
                 ? Comparators.max(Duration.ofSeconds(2), cluster.longestBinding()).multipliedBy(4)
                 : Duration.ZERO;
     }
@@ -167,6 +181,7 @@ final class Trial {
                 .plus(ConvergenceDeadline.untilTriedAgain(failing))
                 .plus(recovery)
                 .plus(longestExpiry())
+                .plus(electionsCauseViews() ? ELECTION_TIME : Duration.ZERO)
                 .plus(longestProposal());
     }
 
@@ -175,6 +190,11 @@ final class Trial {
         return happened(Fault.ORDERS)
                 ? RandomCommands.MAX_LIFETIME.plusSeconds(cluster.hosts().size())
                 : Duration.ZERO;
+    }
+
+    /** Whether the nodes of this seed may run otherwise than without elections. */
+    boolean electionsCauseViews() {
+        return elections.filter(ElectionChaos::causesViews).isPresent();
     }
 
     private boolean happened(Fault fault) {
@@ -194,10 +214,13 @@ final class Trial {
         while (waited.compareTo(bound) < 0 && well.compareTo(enough) < 0) {
             cluster.run(look);
             waited = waited.plus(look);
-            boolean isWell = cluster.checks().noLoss().missing(left.connected()).isEmpty();
+            boolean isWell =
+                    cluster.checks().noLoss().missing(left.connected()).isEmpty()
+                            && elections.filter(it -> it.mayCauseView(left.connected())).isEmpty();
             well = isWell ? well.plus(look) : Duration.ZERO;
         }
         cluster.checks().noLoss().require(left.connected(), bound.toMillis() + " ms");
+        requireLeaders(left, well.minus(look));
         boundUsed = Math.max(boundUsed, (double) waited.toNanos() / bound.toNanos());
         String words = "converged after " + waited.toMillis() + " of " + bound.toMillis() + " ms";
         simulation.trace().log(simulation.nowNanos(), "!", () -> words);
@@ -206,8 +229,14 @@ final class Trial {
     private void stayQuiet(UnreachableServers left) {
         simulation.trace().log(simulation.nowNanos(), "!", () -> "quiet");
         cluster.checks().stability().expectStable(left.connected());
-        cluster.run(cluster.longestBinding().multipliedBy(QUIET_SPANS));
+        Duration length = cluster.longestBinding().multipliedBy(QUIET_SPANS);
+        cluster.run(length);
+        requireLeaders(left, length);
         cluster.checks().stability().allowChanges();
+    }
+
+    private void requireLeaders(UnreachableServers left, Duration converged) {
+        elections.ifPresent(it -> it.requireLeaders(left.connected(), converged));
     }
 
     private void partAll() {
@@ -232,6 +261,7 @@ final class Trial {
                 cluster.network().sent(),
                 cluster.checks().chosenViews().count(),
                 cluster.hosts().stream().mapToLong(host -> host.scripts().count()).sum(),
+                cluster.checks().oneLeader().count(),
                 cluster.checks().count(),
                 boundUsed,
                 chaos.faults(),

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clusters of all sizes under all faults: no invariant is violated. */
+/** Clusters of all sizes under all faults, with elections: no invariant is violated. */
 class SeedsTest {
+    private static final Swarm SWARM = Swarm.ALL.withElections();
     private static final int SHORT_RUN_SECONDS = 1_500;
     private static final int FIXED_SEEDS = 50;
     private static final int FRESH_SEEDS = 1_000;
@@ -23,9 +24,10 @@ class SeedsTest {
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {
         List<Report> reports =
-                Search.run(1, SHORT_RUN_SECONDS, Swarm.ALL, Rules.ALL, false, SeedsTest::print);
+                Search.run(1, SHORT_RUN_SECONDS, SWARM, Rules.ALL, false, SeedsTest::print);
 
         assertNoViolation(reports);
+        assertThat(reports).anyMatch(it -> it.leaders() > 1);
         assertThat(reports.stream().map(Report::elapsed).reduce(Duration.ZERO, Duration::plus))
                 .isGreaterThanOrEqualTo(Duration.ofSeconds(SHORT_RUN_SECONDS));
     }
@@ -52,7 +54,7 @@ class SeedsTest {
     }
 
     private static List<Report> run(LongStream seeds) {
-        return seeds.mapToObj(seed -> Seed.run(seed, Swarm.ALL)).peek(SeedsTest::print).toList();
+        return seeds.mapToObj(seed -> Seed.run(seed, SWARM)).peek(SeedsTest::print).toList();
     }
 
     private static void assertNoViolation(List<Report> reports) {
