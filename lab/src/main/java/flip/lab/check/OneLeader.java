@@ -26,19 +26,29 @@ public final class OneLeader {
 
     OneLeader() {}
 
-    /** A candidate is selected. Each new permit must be reported too, because it may end a gap. */
+    /** A candidate is selected for the first time with this lock. */
     public void selected(String path, Candidate candidate, long token) {
         Selection next = new Selection(candidate, token);
         Selection former = latest.put(path, next);
-        if (next.equals(former)) {
-            return;
-        }
+
         count++;
-        if (former != null && former.candidate().isSelectedWith(former.token())) {
+        if (former != null
+                && !former.equals(next)
+                && former.candidate().isSelectedWith(former.token())) {
             throw new Violation("E1", "two leaders: " + former + ", and " + next);
         }
         if (former != null && token <= former.token()) {
             throw new Violation("E2", next + " leads after " + former);
+        }
+    }
+
+    /**
+     * A leader has a new permit. Nobody else may have led meanwhile, even in a gap between its
+     * permits.
+     */
+    public void renewed(String path, Candidate candidate, long token) {
+        if (!new Selection(candidate, token).equals(latest.get(path))) {
+            selected(path, candidate, token);
         }
     }
 

@@ -78,8 +78,26 @@ final class SimConfigProposer {
                             () -> "refuses: " + refusal.getMessage());
             return;
         }
+        submit(host, from.get(), next);
+    }
+
+    /** Proposes the document in force once more, for the sake of a new epoch. */
+    void proposeUnchanged(SimHost host) {
+        inForce(host)
+                .ifPresent(
+                        from ->
+                                submit(
+                                        host,
+                                        from,
+                                        DocumentDraft.unchanged(
+                                                from,
+                                                host.id().value(),
+                                                "new tokens at " + simulation.nowNanos())));
+    }
+
+    private void submit(SimHost host, ClusterSpec from, ClusterSpec next) {
         String text = next.configuration().text();
-        ConfigVersion base = from.get().configuration().configVersion();
+        ConfigVersion base = from.configuration().configVersion();
         checks.orders().drafted(reader.read(text).configuration().configVersion(), base);
         simulation
                 .trace()

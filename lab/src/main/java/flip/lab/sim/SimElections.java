@@ -50,9 +50,9 @@ final class SimElections implements SimHost.Listener {
     private final Map<ServerId, SimElector> electors = new TreeMap<>();
     private final List<SimProgram> programs = new ArrayList<>();
     private final List<Datagram> sent = new ArrayList<>();
+    private final Map<ServerId, Duration> requestsViewsUntil = new TreeMap<>();
     private Predicate<Packet> dropped = packet -> false;
     private double slowShare;
-    private Duration requestsViewsUntil = Duration.ZERO;
 
     SimElections(Cluster cluster, long maxGrantsPerEpoch) {
         this.cluster = cluster;
@@ -140,8 +140,8 @@ final class SimElections implements SimHost.Listener {
         if (maxGrantsPerEpoch == MAX_GRANTS) {
             throw new Violation("E4", host.id() + " asks for a view, and has enough tokens");
         }
-        requestsViewsUntil = cluster.elapsed().plus(VIEW_REQUEST_INTERVAL);
-        cluster.proposer().propose(host, draft -> draft);
+        requestsViewsUntil.put(host.id(), cluster.elapsed().plus(VIEW_REQUEST_INTERVAL));
+        cluster.proposer().proposeUnchanged(host);
     }
 
     /**
@@ -149,8 +149,11 @@ final class SimElections implements SimHost.Listener {
      * well.
      */
     Optional<String> missing(Collection<ServerId> connected) {
-        if (cluster.elapsed().compareTo(requestsViewsUntil) < 0) {
-            return Optional.of("the coordinator still asks for views");
+        for (ServerId server : connected) {
+            if (cluster.elapsed().compareTo(requestsViewsUntil.getOrDefault(server, Duration.ZERO))
+                    < 0) {
+                return Optional.of(server + " still asks for views");
+            }
         }
         Map<String, List<SimProgram.Entry>> byPath = new TreeMap<>();
         programs.stream()

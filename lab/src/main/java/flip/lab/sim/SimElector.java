@@ -47,7 +47,9 @@ final class SimElector implements ElectionWorld {
 
         /** Virtual time at which the agent last had a reason to let a leader go (E3). */
         long troubledAtNanos() {
-            return ended || isPaused() || isNodePaused() ? simulation.nowNanos() : unleasedAtNanos;
+            return ended || answersHeld || isPaused() || isNodePaused()
+                    ? simulation.nowNanos()
+                    : unleasedAtNanos;
         }
     }
 

@@ -229,11 +229,13 @@ final class SimProgram {
 
     private void reportIfSelected(Entry entry) {
         if (entry.isSelected()) {
-            if (!entry.leads) {
+            if (entry.leads) {
+                oneLeader.renewed(entry.path, entry, entry.token);
+            } else {
                 entry.leads = true;
                 log(() -> entry + " leads, with token " + entry.token);
+                oneLeader.selected(entry.path, entry, entry.token);
             }
-            oneLeader.selected(entry.path, entry, entry.token);
         }
     }
 

@@ -20,14 +20,14 @@ class SimOptionsTest {
 
     @Test
     void withoutOptionsEverythingCanHappen() {
-        assertThat(SimOptions.read().swarm()).isEqualTo(Swarm.ALL);
+        assertThat(SimOptions.read().swarm()).isEqualTo(Swarm.ALL.withElections());
     }
 
     @Test
     void thePrintedOptionsGiveTheSameRuns() {
         String line =
                 "--servers 3,5 --onlookers 1 --chaos 9 --timing 100,250,60,0,3 --always crash"
-                        + " --only loss,lost-disk --without loss --off grant-needs-echo";
+                        + " --no-elections --only loss,lost-disk --without loss --off grant-needs-echo";
 
         SimOptions again = SimOptions.read(SimOptions.read(line.split(" ")).words().split(" "));
 
@@ -40,7 +40,7 @@ class SimOptionsTest {
                                 .timings(Swarm.timing(100, 250, 60, 0, 3))
                                 .always(Fault.CRASH)
                                 .only(Fault.LOST_DISK));
-        assertThat(again.words()).endsWith("--off GRANT_NEEDS_ECHO");
+        assertThat(again.words()).endsWith("--off GRANT_NEEDS_ECHO --no-elections");
     }
 
     @ParameterizedTest

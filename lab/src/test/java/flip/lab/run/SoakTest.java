@@ -41,7 +41,7 @@ class SoakTest {
 
     @Test
     void aViolationIsSimplifiedAndWrittenDown() throws Exception {
-        soak(" --off LEASE_OUTWEIGHS_RIVAL");
+        soak(" --off LEASE_OUTWEIGHS_RIVAL --no-elections");
 
         assertThat(violated).isNotEmpty();
         Path trace = folder.resolve("seed-" + violated.get(0).seed() + ".txt");

@@ -29,16 +29,36 @@ class RepeatabilityTest {
 
     @Test
     void theSameSeedGivesTheSameWords() {
+        Swarm swarm = SWARM.withElections();
         List<String> once = new ArrayList<>();
         List<String> again = new ArrayList<>();
 
-        Report told = Seed.replay(7, SWARM, Rules.ALL, once::add, true);
-        Seed.replay(7, SWARM, Rules.ALL, again::add, true);
+        Report told = Seed.replay(7, swarm, Rules.ALL, once::add, true);
+        Seed.replay(7, swarm, Rules.ALL, again::add, true);
 
         assertThat(once).hasSizeGreaterThan(100).isEqualTo(again);
+        assertThat(once).anyMatch(it -> it.contains("leads, with token"));
         assertThat(told.hash())
                 .as("telling the story changes nothing of it")
-                .isEqualTo(Seed.run(7, SWARM).hash());
+                .isEqualTo(Seed.run(7, swarm).hash());
+    }
+
+    /** E4: each message, write and notice of the nodes comes at the same nanosecond. */
+    @Test
+    void electionsChangeNothingForTheNodes() {
+        long leaders = 0;
+        for (long seed = 1; seed <= 4; seed++) {
+            Trial trial =
+                    new Trial(seed, SWARM.withElections(), Rules.ALL, RealCore::new, new Trace());
+            if (!trial.electionsCauseViews()) {
+                Report report = trial.run();
+                leaders += report.leaders();
+                assertThat(report.hash())
+                        .as("trace of seed %d", seed)
+                        .isEqualTo(Seed.run(seed, SWARM).hash());
+            }
+        }
+        assertThat(leaders).isGreaterThan(10);
     }
 
     @Test
