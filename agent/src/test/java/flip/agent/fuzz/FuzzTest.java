@@ -75,9 +75,11 @@ class FuzzTest {
     void eachKindOfUpdateIsKeptInThePresentFormat() throws IOException, WireException {
         Set<Class<?>> kinds = new LinkedHashSet<>();
         for (Path file : Target.PACKETS.corpus()) {
-            PacketCodec.decode(Files.readAllBytes(file))
-                    .updates()
-                    .forEach(it -> kinds.add(it.getClass()));
+            if (!file.endsWith("grant-without-token")) {
+                PacketCodec.decode(Files.readAllBytes(file))
+                        .updates()
+                        .forEach(it -> kinds.add(it.getClass()));
+            }
         }
 
         assertThat(kinds).contains(Update.class.getPermittedSubclasses());

@@ -132,7 +132,7 @@ public final class PacketCodec {
                             in.signed("the known token"));
             case WITHDRAW -> new Update.Withdraw(readPath(in));
             case REPORTED -> new Update.Reported();
-            case GRANT -> new Update.Grant(in.number("the ticket"), in.number("the token"));
+            case GRANT -> readGrant(in);
             default -> new Update.Announce(readPath(in), readLeader(in));
         };
     }
@@ -143,6 +143,14 @@ public final class PacketCodec {
     private static Duration readWait(WireReader in) throws WireException {
         return Comparators.min(
                 Duration.ofMillis(in.number("the wait")), Duration.ofNanos(Moment.FOREVER.nanos()));
+    }
+
+    private static Update readGrant(WireReader in) throws WireException {
+        Update.Grant grant = new Update.Grant(in.number("the ticket"), in.number("the token"));
+        if (grant.token() == Leader.VACANT) {
+            throw in.refusal("the token of a grant must be positive");
+        }
+        return grant;
     }
 
     private static Optional<Leader> readLeader(WireReader in) throws WireException {
