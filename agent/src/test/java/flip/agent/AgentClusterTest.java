@@ -486,6 +486,7 @@ class AgentClusterTest {
                 {"id": "%s", "key": "a key of sixteen or more", "version": %d, "quorum": 2,
                  "gossip_interval": 100, "ping_timeout": 1000, "guard": 200, "mature": 0,
                  "data_dir": "%s", "scripts_dir": "%s", "admin": {"socket": "%s"},
+                 "elections": {"socket": "%1$s.elect"},
                  "servers": {
                    "flip": {"ip": "127.0.0.1", "port": %d, "systems": ["ip"]},
                    "flip1": {"priority": 1, "ip": "127.0.0.1", "port": %d, "systems": ["ip"]},

@@ -65,6 +65,7 @@ class LeavingAtOnceTest {
                 {"id": "flip", "key": "a key of sixteen or more", "quorum": 1,
                  "gossip_interval": 100, "ping_timeout": 1000, "guard": 200, "mature": 0,
                  "data_dir": "%1$s/data", "scripts_dir": "%1$s", "admin": {"socket": "%1$s/s"},
+                 "elections": {"socket": "elect"},
                  "servers": {"flip": {"ip": "127.0.0.1", "port": %2$d, "systems": ["ip"]}},
                  "cluster": {"system": {"ip": {
                    "type": "shard", "timeout": 60000, "alive": "up", "down": "down", "data": ["192.168.0.1"]}}}}

@@ -45,6 +45,7 @@ class UnreadLogTest {
                 {"id": "a", "key": "a key of sixteen or more", "gossip_interval": 50,
                  "ping_timeout": 500, "guard": 100, "mature": 0, "data_dir": "%s",
                  "scripts_dir": "%s", "admin": {"socket": "%s"},
+                 "elections": {"socket": "elect"},
                  "servers": {"a": {"ip": "127.0.0.1", "port": %d, "systems": ["job"]}},
                  "cluster": {"system": {"job": {
                    "alive": "up", "down": "down", "data": ["one"]}}}}

@@ -183,6 +183,12 @@ public final class ClusterFile {
         JsonObject admin = own.has("admin") ? own.getAsJsonObject("admin") : new JsonObject();
         admin.addProperty("socket", socket.toString());
         own.add("admin", admin);
+        if (!own.has("elections")) {
+            // The hosts share /run with this machine, where a real agent may run.
+            JsonObject elections = new JsonObject();
+            elections.addProperty("socket", socket.toString().replaceFirst("sock$", "el"));
+            own.add("elections", elections);
+        }
         if (!own.has("programs")) {
             own.add("programs", programs());
         }
