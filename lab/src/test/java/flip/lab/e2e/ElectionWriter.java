@@ -26,6 +26,10 @@ import java.util.OptionalLong;
 final class ElectionWriter {
     private static final long PERIOD_MILLIS = 20;
 
+    /** Waits for the stop. Another thread takes the signal, and the write could overtake that. */
+    private static final String STOP_PARENT =
+            "kill -STOP $PPID; while grep -q '^State:.[^T]' /proc/$PPID/status; do sleep 0.01; done";
+
     private ElectionWriter() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -56,7 +60,7 @@ final class ElectionWriter {
                         id + " " + token.getAsLong() + " " + before + " " + after + "\n",
                         StandardOpenOption.APPEND);
                 if (Files.deleteIfExists(pauseRequest)) {
-                    new ProcessBuilder("sh", "-c", "kill -STOP $PPID").start().waitFor();
+                    new ProcessBuilder("sh", "-c", STOP_PARENT).start().waitFor();
                 }
                 database.println("CALL fenced_write(" + token.getAsLong() + ", '" + id + "');");
             }
