@@ -116,7 +116,9 @@ final class AssignmentChanges {
     }
 
     private static Notice fenceEnded(ServerId by, Fence fence) {
-        String sentence = by + " has ended a fence for " + fence.system() + ": " + fence.server();
+        String sentence =
+                "%s says that %s need not wait for a fence of %s any more"
+                        .formatted(by, fence.system(), fence.server());
         return new Notice.Told(Notice.Code.FENCE_ENDED, sentence)
                 .with("server", fence.server())
                 .with("system", fence.system())

@@ -79,8 +79,9 @@ final class Fences {
                         fence,
                         leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER,
                         Moment::earlier);
-        if (spec.servers().stream()
-                .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
+        if (hasReturned(fence, snapshot)
+                || spec.servers().stream()
+                        .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
             ended.add(fence);
         } else if (!until.isAfter(now) && ended.add(fence)) {
             actions.add(
@@ -110,16 +111,23 @@ final class Fences {
         }
     }
 
-    /** A server that speaks as a newer incarnation has proven that it let go. */
+    /**
+     * A server that speaks as a newer incarnation has proven that it let go. That is reported like
+     * any end of a fence, because the next owner may not have heard it (I6).
+     */
+    private static boolean hasReturned(Fence fence, MembershipSnapshot snapshot) {
+        MemberStatus member = snapshot.members().get().get(fence.server());
+        return member != null && member.incarnation().isAfter(fence.incarnation());
+    }
+
     private List<Fence> needed(SystemSpec spec, MembershipSnapshot snapshot) {
         List<Fence> needed = new ArrayList<>();
         for (ServerId server : spec.servers()) {
             ServerState agreed = snapshot.view().serverStates().get(server);
-            if (agreed != null && agreed.state() == ServerState.State.DOWN) {
-                MemberStatus member = snapshot.members().get().get(server);
-                if (member != null && !member.incarnation().isAfter(agreed.incarnation())) {
-                    needed.add(new Fence(spec.name(), server, agreed.incarnation()));
-                }
+            if (agreed != null
+                    && agreed.state() == ServerState.State.DOWN
+                    && snapshot.members().get().containsKey(server)) {
+                needed.add(new Fence(spec.name(), server, agreed.incarnation()));
             }
         }
         return needed;

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Message;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
@@ -193,6 +194,24 @@ class FitnessTest {
         all.passes(Supervision.NONE.fenceTimeout());
 
         assertOn("b");
+    }
+
+    @Test
+    void aReturnThatOnlyTheFencingServerHasHeardEndsTheWaitOfAll() {
+        start(
+                Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE),
+                Given.preferring("x", "a"),
+                Given.preferring("y", "a"));
+        crash("a");
+
+        all.cut("c");
+        all.testNode("a").gets = body -> !(body instanceof Message.Prepare);
+        all.testNode("a").starts(clusterSpec, NONE, Rules.ALL);
+        all.until(() -> all.testNode("b").node().dueFences().isEmpty());
+        all.heal();
+        crash("a");
+
+        assertThat(all.table()).containsExactly("x b", "y c");
     }
 
     @Test
