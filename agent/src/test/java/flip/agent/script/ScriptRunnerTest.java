@@ -155,7 +155,8 @@ class ScriptRunnerTest {
         for (int i = 0; i < ScriptRunner.MAX_CONCURRENT; i++) {
             stuck.add(
                     scripts.runner.run(
-                            scripts.asked("stuck", SHORT),
+                            // On a busy machine, so many starts take seconds.
+                            scripts.asked("stuck", Duration.ofSeconds(8)),
                             line -> Uninterruptibles.awaitUninterruptibly(never)));
         }
         assertThat(stuck.stream().map(TestScripts::ended)).allMatch(TestScripts::isTimedOut);
