@@ -57,9 +57,9 @@ final class EventEncoder {
             case LEFT -> "the program has left";
             case DISCONNECTED -> "the connection has ended";
             case SILENT -> "the connection was silent for its ttl";
-            case NO_LEASE -> "this server had no lease for the ttl";
+            case NO_LEASE -> "this server has lost its lease";
             case DRAINED -> "this server is drained, or its agent stops";
-            case NOT_UP -> "this server's membership of the cluster has ended";
+            case NOT_UP -> "this server has left the cluster, or was voted down";
         };
     }
 

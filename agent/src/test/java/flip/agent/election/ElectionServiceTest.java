@@ -65,12 +65,11 @@ class ElectionServiceTest {
     @Test
     void theDocumentedConversationTakesPlace() throws IOException {
         LineClient client = connect();
-        assertThat(client.ping()).isEqualTo(PERMIT);
-
         client.send("{'op':'join','ref':1,'path':'/db','id':'web1','value':'é','ttl':60.5}");
 
         assertThat(client.next("selected"))
                 .isEqualTo("{'event':'selected','ref':1,'token':'7000001'}");
+        assertThat(client.ping()).isEqualTo(PERMIT);
         assertThat(client.send("{'op':'watch','ref':2,'path':'/db'}").next())
                 .isEqualTo(
                         "{'event':'changed','ref':2,'leader':{'id':'web1','value':'é','server':'a','token':'7000001'}}");
@@ -249,7 +248,7 @@ class ElectionServiceTest {
 
         service.bridge().stateChanged(NodeState.NONE);
 
-        assertThat(client.next()).contains("'closed'", "membership");
+        assertThat(client.next()).contains("'closed'", "left the cluster");
         assertThat(connect().ping())
                 .startsWith("{'event':'wait','n':1,'reason':'no_quorum','message':");
     }

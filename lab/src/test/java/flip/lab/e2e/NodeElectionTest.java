@@ -115,7 +115,6 @@ class NodeElectionTest {
         Daemon waiter = node(CANDIDATE, "/long", "3");
         awaitLine(waiter, "^joined");
 
-        // With its longer ttl, the waiter gets the lock during its pause, and loses it again.
         leader.signal(Daemon.STOP);
         waiter.signal(Daemon.STOP);
         Daemon successor = node(CANDIDATE, "/long", "60");

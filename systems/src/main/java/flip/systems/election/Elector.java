@@ -84,7 +84,7 @@ public final class Elector {
         } else if (event instanceof ElectionEvent.Connected connected) {
             sessions.connected(connected.connection());
         } else if (event instanceof ElectionEvent.Disconnected gone) {
-            sessions.remove(now, gone.connection(), EndReason.DISCONNECTED);
+            sessions.disconnected(now, gone.connection());
         } else {
             tick(now);
         }

@@ -8,7 +8,7 @@ public enum EndReason {
     DISCONNECTED,
     /** The connection was silent for its ttl. */
     SILENT,
-    /** The connection had a lock, and was refused permits for its ttl. */
+    /** The connection had a lock, and was refused permits. */
     NO_LEASE,
     /** The server is drained, or its agent stops. */
     DRAINED,

@@ -125,6 +125,11 @@ final class LocalLocks {
         }
     }
 
+    void setPaused(Moment now, Participant participant, boolean paused) {
+        participant.paused = paused;
+        update(now, Objects.requireNonNull(paths.get(participant.path)));
+    }
+
     void endTerm() {
         coordinator = Optional.empty();
     }
@@ -188,7 +193,7 @@ final class LocalLocks {
         Participant first =
                 eligible
                         ? path.participants.stream()
-                                .filter(Participant::isCandidate)
+                                .filter(it -> it.isCandidate() && !it.paused)
                                 .findFirst()
                                 .orElse(null)
                         : null;

@@ -14,6 +14,9 @@ final class Participant {
 
     final Moment joinedAt;
 
+    /** Whether its program has stopped pinging. */
+    boolean paused;
+
     /** Token of the leader of which the program was told last. */
     long knownToken = Leader.UNKNOWN;
 

@@ -28,6 +28,13 @@ final class Sessions {
         /** Since when the connection has a lock, and is refused permits. */
         Moment refusedSince = Moment.FOREVER;
 
+        boolean hasPinged;
+
+        /** Whether a program that used to ping has been silent for as long as a permit. */
+        boolean paused;
+
+        Moment pausedAt = Moment.FOREVER;
+
         /** Kept, because each step asks all sessions for it. */
         Moment expiresAt = Moment.FOREVER;
 
@@ -36,6 +43,7 @@ final class Sessions {
         }
 
         void updateExpiry() {
+            pausedAt = hasPinged && !paused ? heardAt.plus(ElectionLimits.PERMIT) : Moment.FOREVER;
             expiresAt =
                     ttls.isEmpty()
                             ? Moment.FOREVER
@@ -72,7 +80,9 @@ final class Sessions {
         if (session == null) {
             return;
         }
+        setPaused(now, session, false);
         if (request instanceof ClientRequest.Ping ping) {
+            session.hasPinged = true;
             newPings.put(connection, ping.n());
             askNode();
         } else if (request instanceof ClientRequest.Join join) {
@@ -189,7 +199,19 @@ final class Sessions {
         session.updateExpiry();
     }
 
-    /** Closes the connections whose ttl is over. */
+    /**
+     * A paused candidate would block its path for its ttl. So it is passed over, but keeps its
+     * place and any lock.
+     */
+    private void setPaused(Moment now, Session session, boolean paused) {
+        if (session.paused != paused) {
+            session.paused = paused;
+            session.participants.values().forEach(it -> locks.setPaused(now, it, paused));
+            session.updateExpiry();
+        }
+    }
+
+    /** Closes the connections whose ttl is over, and notices those that have paused. */
     void expire(Moment now) {
         for (Session session : List.copyOf(sessions.values())) {
             if (!session.expiresAt.isAfter(now)) {
@@ -199,6 +221,8 @@ final class Sessions {
                         session.refusedSince.isBefore(session.heardAt)
                                 ? EndReason.NO_LEASE
                                 : EndReason.SILENT);
+            } else if (!session.pausedAt.isAfter(now)) {
+                setPaused(now, session, true);
             }
         }
     }
@@ -216,8 +240,17 @@ final class Sessions {
         world.close(connection, reason);
     }
 
-    /** Forgets a connection that has ended. */
-    void remove(Moment now, long connection, EndReason reason) {
+    /**
+     * Forgets a connection that has ended. A leader that was refused permits ends its connection
+     * for that reason.
+     */
+    void disconnected(Moment now, long connection) {
+        Session session = sessions.get(connection);
+        boolean wasRefused = session != null && !session.refusedSince.isAfter(now);
+        remove(now, connection, wasRefused ? EndReason.NO_LEASE : EndReason.DISCONNECTED);
+    }
+
+    private void remove(Moment now, long connection, EndReason reason) {
         Session session = sessions.remove(connection);
         if (session == null) {
             return;
@@ -243,7 +276,7 @@ final class Sessions {
     Moment wakeAt() {
         Moment wake = Moment.FOREVER;
         for (Session session : sessions.values()) {
-            wake = Moment.earlier(wake, session.expiresAt);
+            wake = Moment.earlier(wake, Moment.earlier(session.pausedAt, session.expiresAt));
         }
         return wake;
     }

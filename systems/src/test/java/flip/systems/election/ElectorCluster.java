@@ -105,6 +105,7 @@ final class ElectorCluster {
         final ServerId id;
         final Elector elector;
         final List<Packet> sent = new ArrayList<>();
+        final List<EndReason> endReasons = new ArrayList<>();
         final Set<ServerId> unreachable = new TreeSet<>();
         private final List<Client> clients = new ArrayList<>();
         View view = View.NONE;
@@ -194,7 +195,9 @@ final class ElectorCluster {
         public void elected(String path, Leader leader) {}
 
         @Override
-        public void deposed(String path, Leader leader, EndReason reason) {}
+        public void deposed(String path, Leader leader, EndReason reason) {
+            endReasons.add(reason);
+        }
     }
 
     static final class Client {

@@ -166,6 +166,37 @@ class ElectorTest {
     }
 
     @Test
+    void aLeaderThatGivesUpWithoutPermitsHasLostItsLease() {
+        Client leader = b.candidate("leader");
+        b.leased = false;
+
+        leader.ping();
+        leader.disconnect();
+
+        assertThat(b.endReasons).containsExactly(EndReason.NO_LEASE);
+    }
+
+    @Test
+    void aPausedCandidateIsPassedOverAndKeepsItsPlace() {
+        Client leader = a.candidate("leader");
+        Client paused = b.candidate("paused");
+        Client live = c.candidate("live");
+        a.candidate("last");
+        paused.ping();
+        cluster.advance(1010);
+
+        leader.leave(1);
+        cluster.advance(10);
+        assertThat(live.tokens()).hasSize(1);
+
+        paused.ping();
+        cluster.advance(10);
+        live.leave(1);
+        cluster.advance(10);
+        assertThat(paused.tokens()).hasSize(1);
+    }
+
+    @Test
     void aDrainedServerClosesItsLeadersAndEntersNobody() {
         Client leader = b.candidate("leader");
         Client neighbour = b.candidate("neighbour");
