@@ -92,4 +92,14 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
                                         .equals(planned.get(it.datum())))
                 .findFirst();
     }
+
+    /** Systems that follow a leader, and whose data leave it for no server. */
+    public List<SystemSpec> leaderless() {
+        return document.systems().values().stream()
+                .filter(
+                        spec ->
+                                spec.isFollower()
+                                        && moves.stream().anyMatch(it -> it.unassigns(spec)))
+                .toList();
+    }
 }

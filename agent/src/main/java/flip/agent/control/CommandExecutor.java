@@ -1,5 +1,7 @@
 package flip.agent.control;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.common.base.Ascii;
 import flip.agent.api.AdminCommand;
 import flip.agent.api.AdminCommand.Apply;
@@ -341,6 +343,9 @@ public final class CommandExecutor {
             if (missing.isEmpty()) {
                 missing =
                         monitor.awaitServers(proposals.awaitAgreed().view().epoch(), extra, waits);
+            }
+            if (missing.isEmpty() && !isPaused) {
+                missing = monitor.awaitLeaders(handover, waits);
             }
             if (missing.isEmpty() && promisesAll) {
                 missing = monitor.awaitAll(extra, waits);

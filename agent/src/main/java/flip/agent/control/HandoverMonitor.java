@@ -9,7 +9,9 @@ import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
 import flip.systems.Handover;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
+import flip.systems.placement.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -148,6 +150,34 @@ final class HandoverMonitor {
             }
             progress.accept("waiting up to %d s for earlier moves".formatted(timeout.toSeconds()));
             Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Waits until the data that have lost their leader belong to the next one. Returns those that
+     * do not.
+     */
+    Optional<String> awaitLeaders(Handover handover, Consumer<String> progress) {
+        Stopwatch watch = Stopwatch.createStarted();
+        for (SystemSpec spec : handover.leaderless()) {
+            String path = spec.supervision().follow().orElseThrow();
+            while (cluster.agreed()
+                    .filter(
+                            it ->
+                                    Placement.of(spec, it.view()).values().stream()
+                                            .noneMatch(List::isEmpty))
+                    .isEmpty()) {
+                if (watch.elapsed().compareTo(baseTimeout) > 0) {
+                    return Optional.of(
+                            "system %s is on no server, because %s has no leader on a fit one"
+                                    .formatted(spec.name(), path));
+                }
+                progress.accept(
+                        "waiting up to %d s for the next leader of %s"
+                                .formatted(baseTimeout.toSeconds(), path));
+                Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
+            }
         }
         return Optional.empty();
     }

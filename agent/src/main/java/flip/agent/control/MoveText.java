@@ -78,19 +78,13 @@ final class MoveText {
                                                                 + it
                                                                 + ", or to no server")
                                         .orElse(" leaves its leader for its usual servers"));
-            } else if (path.isPresent() && moves.stream().anyMatch(it -> isUnassigned(it, spec))) {
+            } else if (path.isPresent() && moves.stream().anyMatch(it -> it.unassigns(spec))) {
                 warnings.add(
                         "after this change, system %s is on no server until %s has another leader"
                                 .formatted(spec.name(), path.get()));
             }
         }
         return warnings;
-    }
-
-    private static boolean isUnassigned(Move move, SystemSpec spec) {
-        return move.to().isEmpty()
-                && move.datum().system().equals(spec.name())
-                && spec.groupOf(move.datum().datum()).isPresent();
     }
 
     private static String plural(List<Move> moves, ClusterSpec document) {

@@ -56,11 +56,14 @@ class FollowerCommandsTest {
     }
 
     @Test
-    void theServerOfTheLeaderCanBeDrained() {
+    void theDrainOfALeaderIsIncompleteWithoutASuccessor() {
         CommandResponse answer = cluster.order("'command': 'drain', 'server': 'b'");
 
-        assertThat(answer.complete()).isTrue();
-        assertThat(answer.message()).startsWith("b is drained: 1 moved from b");
+        assertThat(answer.complete()).isFalse();
+        assertThat(answer.message())
+                .startsWith(
+                        "b is drained, but system db is on no server, because /db has no leader");
+        assertThat(answer.undo()).isEqualTo("flip undrain b");
         assertThat(answer.warnings())
                 .containsExactly(
                         "after this change, system db is on no server until /db has another leader");

@@ -37,6 +37,9 @@ class FollowingAddressTest {
         awaitOwner("flip");
 
         startCandidate("flip1");
+        fixture.awaitStatus(
+                "flip1",
+                it -> it.json().getAsJsonObject("elections").get("candidates").getAsInt() == 1);
         assertThat(fixture.ask("flip2", "drain", "flip")).contains("flip is drained");
         awaitOwner("flip1");
 

@@ -27,6 +27,13 @@ public record Move(DatumName datum, ImmutableList<ServerId> from, ImmutableList<
         return !from.isEmpty() && !to.isEmpty() && Collections.disjoint(from, to);
     }
 
+    /** Returns whether the datum stays in that system, and goes to no server. */
+    public boolean unassigns(SystemSpec spec) {
+        return to.isEmpty()
+                && datum.system().equals(spec.name())
+                && spec.groupOf(datum.datum()).isPresent();
+    }
+
     /** Group of the datum, which that document must have. */
     public DataGroupName group(ClusterSpec document) {
         SystemSpec spec = Objects.requireNonNull(document.systems().get(datum.system()));
