@@ -166,7 +166,7 @@ class ElectCommandTest {
                 folder.resolve("describe"),
                 """
                 env | grep -Ev '^(FLIP_TOKEN|FLIP_JOB|_|SHLVL)=' | sort
-                umask; pwd; printf '[%s]' "$@"
+                umask; ulimit -n; pwd; printf '[%s]' "$@"
                 readlink /proc/$$/fd/[012]
                 echo END
                 """);
@@ -176,6 +176,7 @@ class ElectCommandTest {
                             """
                             exec >/dev/tcp/127.0.0.1/%s
                             umask 002; unset LC_ALL; export version=$'it\\'s\\n\\303\\251' FLIP_OWN=1
+                            ulimit -Sn 1000; export JAVA_TOOL_OPTIONS=-XX:+UseG1GC
                             set -- sh describe '' "$version" -- --help '"${x}"'
                             "$@"; exec flip elect %s -- "$@"
                             """

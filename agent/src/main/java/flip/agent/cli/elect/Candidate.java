@@ -4,6 +4,7 @@ import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
 import flip.agent.os.Signals;
+import flip.agent.os.Threads;
 import flip.client.Election;
 import flip.client.ElectionListener;
 import flip.client.ElectionOptions;
@@ -11,12 +12,14 @@ import flip.client.Leader;
 import flip.client.WaitReason;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /** Waits until it leads a path, and then runs one command under the permit. */
 final class Candidate implements ElectionListener {
@@ -27,6 +30,9 @@ final class Candidate implements ElectionListener {
     /** A terminal sends these to the whole process group. */
     private static final Set<String> GROUP_SIGNALS = Set.of("INT", "WINCH");
 
+    /** Time from a loss by which the command has been killed, even on a busy host. */
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
+
     private final String path;
     private final PrintWriter err;
     private final CompletableFuture<Election> election = new CompletableFuture<>();
@@ -35,6 +41,7 @@ final class Candidate implements ElectionListener {
     private final CompletableFuture<OptionalLong> token = new CompletableFuture<>();
 
     private volatile int stopCode;
+    private volatile boolean commandEnded;
 
     Candidate(String path, PrintWriter err) {
         this.path = path;
@@ -58,6 +65,7 @@ final class Candidate implements ElectionListener {
                                     command,
                                     Map.of("FLIP_TOKEN", String.valueOf(won.getAsLong())),
                                     joined::remaining);
+            commandEnded = true;
             // E1: not after a failure. Leaving frees the lock at once, so the command must be gone.
             joined.close();
             return exitCode.orElseThrow(
@@ -80,6 +88,18 @@ final class Candidate implements ElectionListener {
     @Override
     public void deselected() {
         election.join().close(); // Or the client would join again.
+        Future<?> unused =
+                Threads.schedule(
+                        KILL_TIMEOUT,
+                        () -> {
+                            if (!commandEnded) {
+                                ElectCommand.report(
+                                        err,
+                                        "lost the lead of "
+                                                + path
+                                                + ", but THE COMMAND STILL RUNS: kill it. It may have changed its user");
+                            }
+                        });
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,8 +26,8 @@ import picocli.CommandLine.Spec;
         },
         description = {
             "Runs a command on one server at a time.",
-            "It waits until it leads PATH, and runs COMMAND with the fencing token in FLIP_TOKEN. If it loses the lead, COMMAND and all its descendants get TERM, and KILL 0.1 s later. That also happens if flip elect is killed or paused.",
-            "COMMAND gets your standard streams, but cannot open /dev/tty. HUP, INT, TERM, USR1, USR2 and WINCH are passed on. Processes that it leaves behind get TERM, and KILL 5 s later. Then the next candidate leads.",
+            "It waits until it leads PATH, and runs COMMAND with the fencing token in FLIP_TOKEN. If it loses the lead, COMMAND and all its descendants get TERM, and KILL 0.1 s later. That also happens if flip elect is killed or paused. Only root can stop processes of another user.",
+            "COMMAND gets your standard streams, but no other open files, and cannot open /dev/tty. HUP, INT, TERM, USR1, USR2 and WINCH are passed on. Processes that it leaves behind get TERM, and KILL 5 s later. Then the next candidate leads.",
             "You must be in the group flip-elect. FLIP_ELECT_SOCKET names another socket than /run/flip-elect/socket."
         },
         exitCodeList = {
@@ -42,6 +43,9 @@ import picocli.CommandLine.Spec;
             "  flip elect /db --watch"
         })
 public final class ElectCommand implements Callable<Integer> {
+    /** Programs that run a command as another user. Only root could kill that. */
+    private static final Pattern CHANGES_USER = Pattern.compile("(.*/)?(sudo|su|doas|pkexec)");
+
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Parameters(
@@ -114,7 +118,16 @@ public final class ElectCommand implements Callable<Integer> {
         } else if (command.isEmpty()
                 || !words.subList(words.indexOf("--") + 1, words.size()).equals(command)) {
             throw usage("write `flip elect PATH -- COMMAND`, or `flip elect PATH --watch`");
+        } else if (!isKillable(command.get(0), System.getProperty("user.name"))) {
+            throw usage(
+                    "a command under "
+                            + command.get(0)
+                            + " could not be stopped after a lost lead: write `sudo flip elect PATH -- COMMAND`");
         }
+    }
+
+    static boolean isKillable(String program, String user) {
+        return user.equals("root") || !CHANGES_USER.matcher(program).matches();
     }
 
     /** A bare number counts seconds, as on the socket. */
