@@ -196,18 +196,18 @@ final class DevServer {
                flip is ready: one server, for development only. Ctrl-C stops it.
 
                Paste this into two other terminals. Stop the leader, and the other takes over:
-                 export FLIP_ELECT_SOCKET=%s
+                 export FLIP_ELECT_SOCKET=%s FLIP_SOCKET=%s
                  %s elect /demo -- sh -c 'echo "I lead with token $FLIP_TOKEN"; sleep 600'
 
                See who leads:
-                 %s status -s %s
+                 %s status
                  http://127.0.0.1:%s
                """
                 .formatted(
                         ShellQuoting.quoted(socket),
-                        launcher(),
-                        launcher(),
                         ShellQuoting.quoted(folder.resolve(ADMIN_SOCKET)),
+                        launcher(),
+                        launcher(),
                         httpPort);
     }
 }

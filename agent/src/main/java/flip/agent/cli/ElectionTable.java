@@ -9,6 +9,7 @@ import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The elections of one server as text for people. */
 final class ElectionTable {
@@ -81,7 +82,15 @@ final class ElectionTable {
                 table.add(name, textColors.warning("none known"), "-", "-", here(path));
             } else {
                 String id = leader.id().isEmpty() ? "(no id)" : leader.id().replace('\t', ' ');
-                table.add(name, id, leader.server(), leader.token(), here(path));
+                boolean isCutOff = Set.of("no_quorum", "not_up").contains(report.waitReason());
+                table.add(
+                        name,
+                        id,
+                        isCutOff
+                                ? textColors.warning(leader.server() + " (unconfirmed)")
+                                : leader.server(),
+                        leader.token(),
+                        here(path));
             }
         }
         return table;

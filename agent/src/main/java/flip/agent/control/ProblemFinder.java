@@ -167,7 +167,8 @@ final class ProblemFinder {
         } else if (server.suspected()) {
             add(ProblemCode.SERVER_SUSPECTED, id, "does not answer " + self);
         } else {
-            if (isBehind && hasHadTime(server, server.behind())) {
+            // In a pause, a server keeps what the plan gives to others.
+            if (isBehind && !isPaused() && hasHadTime(server, server.behind())) {
                 add(ProblemCode.SERVER_BEHIND, id, "has not carried out the last agreement");
             }
             if (!id.equals(self)
@@ -327,7 +328,7 @@ final class ProblemFinder {
                     owner + " has no lease",
                     "Check that " + owner + " reaches a quorum of voters.");
         }
-        if (agent.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE)) {
+        if (isPaused()) {
             return new Cause("paused", "flip is paused", "Run `flip resume`.");
         }
         Optional<ServerId> former =
@@ -493,5 +494,9 @@ final class ProblemFinder {
                 || dataByCode.merge(problem.code(), 1, Integer::sum) <= MAX_DATA_PER_CODE) {
             problems.add(problem);
         }
+    }
+
+    private boolean isPaused() {
+        return agent.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
     }
 }

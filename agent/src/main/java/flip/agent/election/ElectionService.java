@@ -112,8 +112,8 @@ public final class ElectionService implements AutoCloseable {
     }
 
     /**
-     * Why the socket of {@code elections.socket} is not open. Empty if it is, or if the file names
-     * none.
+     * Reason why the socket of {@code elections.socket} is not open. Empty if it is, or if the file
+     * names none.
      */
     public Optional<String> socketFailure() {
         return socketFailure;

@@ -4,7 +4,7 @@ import java.lang.System.Logger.Level;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Why an election cannot go on for now. */
+/** Reason why an election cannot go on for now. */
 public final class WaitReason {
     /** The kind of a reason. */
     public enum Code {

@@ -26,7 +26,7 @@ public sealed interface ClientEvent {
      */
     record Refused(long ref, Refusal refusal, long bound) implements ClientEvent {}
 
-    /** Why a server elects nobody. */
+    /** Reason why a server elects nobody. */
     enum WaitReason {
         /** The server reaches too few voters, or no cluster is formed. */
         NO_QUORUM,
@@ -36,7 +36,7 @@ public sealed interface ClientEvent {
         DRAINED
     }
 
-    /** Why a request is refused. */
+    /** Reason why a request is refused. */
     enum Refusal {
         BAD_PATH,
         BAD_ID,

@@ -1,6 +1,6 @@
 package flip.systems.election;
 
-/** Why a leader or a connection has ended. */
+/** Reason why a leader or a connection has ended. */
 public enum EndReason {
     /** The program has sent {@code leave}. */
     LEFT,

@@ -31,7 +31,7 @@ public record NodeState(
         return incarnation.number() != 0 && view.isUp(self, incarnation);
     }
 
-    /** Why this server enters no candidates; empty if it does. */
+    /** Reason why this server enters no candidates; empty if it does. */
     Optional<ClientEvent.WaitReason> waitReason() {
         if (!reachesQuorum) {
             return Optional.of(ClientEvent.WaitReason.NO_QUORUM);
