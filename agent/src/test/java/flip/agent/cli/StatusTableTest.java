@@ -104,6 +104,18 @@ class StatusTableTest {
     }
 
     @Test
+    void withoutAQuorumALeaderIsUnconfirmed() {
+        String text =
+                shown(
+                        "\"wait_reason\": \"\"",
+                        "wait_reason: no_quorum",
+                        "\"paths\": []",
+                        "paths: [{path: '/db', leader: {id: a, server: flip2, token: '7'}}]");
+
+        assertThat(text).contains("flip2 (unconfirmed)");
+    }
+
+    @Test
     void aPipeGets80Columns() {
         assertThat(shown(Terminal.UNBOUNDED).lines()).allMatch(line -> line.length() <= 80);
     }

@@ -29,6 +29,7 @@ import flip.systems.NodeStatus.GroupStatus;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.NodeStatus.SystemStatus;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -52,6 +53,7 @@ class StatusReportBuilderTest {
     private int reached = 2;
     private boolean leased = true;
     private String otherState = "up";
+    private List<Constraint> orders = List.of();
     private boolean suspected;
     private NodeStatus.Outage outage = NodeStatus.Outage.NONE;
     private boolean inOtherCluster;
@@ -118,7 +120,7 @@ class StatusReportBuilderTest {
                         List.of(),
                         Instant.EPOCH,
                         status.configurationVersion(),
-                        List.of(),
+                        orders,
                         List.of(),
                         ElectionReport.NONE));
     }
@@ -246,6 +248,26 @@ class StatusReportBuilderTest {
         assertThat(report().problems())
                 .extracting(Problem::message)
                 .containsExactly("flip1 does not answer flip");
+    }
+
+    @Test
+    void inAPauseNoServerIsBlamedForKeepingItsData() {
+        behind = Duration.ofSeconds(3);
+        settled = 8;
+        orders =
+                List.of(
+                        new Constraint(
+                                Constraint.Kind.PAUSE,
+                                "",
+                                "",
+                                "",
+                                new Constraint.Metadata("ann", 0, 0, "")));
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .singleElement()
+                .asString()
+                .contains("flip is paused");
     }
 
     @Test
