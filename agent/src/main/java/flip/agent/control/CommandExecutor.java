@@ -1,7 +1,5 @@
 package flip.agent.control;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.common.base.Ascii;
 import flip.agent.api.AdminCommand;
 import flip.agent.api.AdminCommand.Apply;
