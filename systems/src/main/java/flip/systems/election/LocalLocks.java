@@ -125,8 +125,8 @@ final class LocalLocks {
         }
     }
 
-    void setPaused(Moment now, Participant participant, boolean paused) {
-        participant.paused = paused;
+    void setSuspended(Moment now, Participant participant, boolean suspended) {
+        participant.suspended = suspended;
         update(now, Objects.requireNonNull(paths.get(participant.path)));
     }
 
@@ -193,7 +193,7 @@ final class LocalLocks {
         Participant first =
                 eligible
                         ? path.participants.stream()
-                                .filter(it -> it.isCandidate() && !it.paused)
+                                .filter(it -> it.isCandidate() && !it.suspended)
                                 .findFirst()
                                 .orElse(null)
                         : null;

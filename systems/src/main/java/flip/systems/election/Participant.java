@@ -14,8 +14,8 @@ final class Participant {
 
     final Moment joinedAt;
 
-    /** Whether its program has stopped pinging. */
-    boolean paused;
+    /** Whether it is passed over until its connection gets a permit. */
+    boolean suspended;
 
     /** Token of the leader of which the program was told last. */
     long knownToken = Leader.UNKNOWN;

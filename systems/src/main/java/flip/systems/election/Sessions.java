@@ -30,10 +30,10 @@ final class Sessions {
 
         boolean hasPinged;
 
-        /** Whether a program that used to ping has been silent for as long as a permit. */
-        boolean paused;
+        /** Set from a refused ping, or a silence as long as a permit, until the next permit. */
+        boolean suspended;
 
-        Moment pausedAt = Moment.FOREVER;
+        Moment suspendAt = Moment.FOREVER;
 
         /** Kept, because each step asks all sessions for it. */
         Moment expiresAt = Moment.FOREVER;
@@ -43,7 +43,8 @@ final class Sessions {
         }
 
         void updateExpiry() {
-            pausedAt = hasPinged && !paused ? heardAt.plus(ElectionLimits.PERMIT) : Moment.FOREVER;
+            suspendAt =
+                    hasPinged && !suspended ? heardAt.plus(ElectionLimits.PERMIT) : Moment.FOREVER;
             expiresAt =
                     ttls.isEmpty()
                             ? Moment.FOREVER
@@ -80,7 +81,7 @@ final class Sessions {
         if (session == null) {
             return;
         }
-        setPaused(now, session, false);
+
         if (request instanceof ClientRequest.Ping ping) {
             session.hasPinged = true;
             newPings.put(connection, ping.n());
@@ -113,6 +114,7 @@ final class Sessions {
             return;
         }
         session.lastRef = participant.ref;
+        participant.suspended = session.suspended;
         session.participants.put(participant.ref, participant);
         participant.candidacy.ifPresent(join -> session.ttls.add(join.ttl()));
         locks.add(participant.joinedAt, participant);
@@ -192,6 +194,7 @@ final class Sessions {
         } else {
             world.reply(session.connection, new ClientEvent.Wait(n, reason.get()));
         }
+        setSuspended(now, session, reason.isPresent());
         session.refusedSince =
                 leads && reason.isPresent()
                         ? Moment.earlier(session.refusedSince, now)
@@ -200,13 +203,14 @@ final class Sessions {
     }
 
     /**
-     * A paused candidate would block its path for its ttl. So it is passed over, but keeps its
-     * place and any lock.
+     * Passes over candidates without a fresh permit. They keep their places and locks. A paused one
+     * would block its path for its ttl. A refused one would lead for the rest of an old permit, and
+     * then lose (E3).
      */
-    private void setPaused(Moment now, Session session, boolean paused) {
-        if (session.paused != paused) {
-            session.paused = paused;
-            session.participants.values().forEach(it -> locks.setPaused(now, it, paused));
+    private void setSuspended(Moment now, Session session, boolean suspended) {
+        if (session.suspended != suspended) {
+            session.suspended = suspended;
+            session.participants.values().forEach(it -> locks.setSuspended(now, it, suspended));
             session.updateExpiry();
         }
     }
@@ -221,8 +225,8 @@ final class Sessions {
                         session.refusedSince.isBefore(session.heardAt)
                                 ? EndReason.NO_LEASE
                                 : EndReason.SILENT);
-            } else if (!session.pausedAt.isAfter(now)) {
-                setPaused(now, session, true);
+            } else if (!session.suspendAt.isAfter(now)) {
+                setSuspended(now, session, true);
             }
         }
     }
@@ -276,7 +280,7 @@ final class Sessions {
     Moment wakeAt() {
         Moment wake = Moment.FOREVER;
         for (Session session : sessions.values()) {
-            wake = Moment.earlier(wake, Moment.earlier(session.pausedAt, session.expiresAt));
+            wake = Moment.earlier(wake, Moment.earlier(session.suspendAt, session.expiresAt));
         }
         return wake;
     }

@@ -197,6 +197,21 @@ class ElectorTest {
     }
 
     @Test
+    void afterARefusedPingACandidateWinsOnlyWithAFreshPermit() {
+        a.quorum = false;
+        a.nodeChanged();
+        Client client = a.candidate("x");
+        client.ping();
+
+        a.quorum = true;
+        a.nodeChanged();
+        assertThat(client.tokens()).isEmpty();
+
+        client.ping();
+        assertThat(client.tokens()).hasSize(1);
+    }
+
+    @Test
     void aDrainedServerClosesItsLeadersAndEntersNobody() {
         Client leader = b.candidate("leader");
         Client neighbour = b.candidate("neighbour");
