@@ -38,7 +38,8 @@ class PackageDependenciesTest {
             """
             os          ->
             api         ->
-            config      -> api config.json
+            config      -> api config.json config.address
+            config.address ->
             config.json ->
             net         ->
             disk        ->
@@ -61,7 +62,7 @@ class PackageDependenciesTest {
             cli.doctor  -> cli.common api config config.json net script
             cli.elect   -> cli.common api config driver script
             cli.init    -> cli.common config config.json
-            cli.migrate -> cli.common config config.json dump
+            cli.migrate -> cli.common config config.address config.json dump
             cli.cluster -> cli.common api config config.json script
             cli         -> cli.common cli.demo cli.doctor cli.elect cli.init cli.migrate cli.cluster
             cli         -> api config config.json disk driver dump net plugins script

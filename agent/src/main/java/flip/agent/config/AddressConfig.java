@@ -1,18 +1,21 @@
 package flip.agent.config;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.config.address.AddressOptions;
+import flip.agent.config.address.AnnounceOptions;
+import flip.agent.config.address.Route;
+import flip.agent.config.address.Rule;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
-import flip.agent.os.IpAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Check of a config for ip_up and ip_driver. */
-public final class AddressConfig {
+final class AddressConfig {
     private static final ConfigKeys CONFIG =
             new ConfigKeys(
                     "the config for ip_up and ip_driver",
@@ -30,25 +33,6 @@ public final class AddressConfig {
                             "kernel_lease"),
                     ImmutableSortedSet.of());
 
-    private static final CharMatcher NOT_IN_AN_INTERFACE = CharMatcher.anyOf("\"\\*/");
-
-    /** Routes that both {@code ip} and {@code ip_driver} read. */
-    public static final Pattern ROUTES =
-            Pattern.compile(
-                    " *ROUTE( *, *ROUTE)* *"
-                            .replace(
-                                    "ROUTE",
-                                    "(default|[0-9.]+(/[0-9]+)?)"
-                                            + "( +(via +[0-9.]+|(table|metric) +[0-9]+|onlink))*"));
-
-    /** Policy rules that both read. */
-    public static final Pattern RULES =
-            Pattern.compile(
-                    "RULE( *, *RULE)*"
-                            .replace(
-                                    "RULE",
-                                    "((from|to) [0-9]+(\\.[0-9]+){3}(/[0-9]+)? )*table [0-9]+( priority [0-9]+)?"));
-
     private static final ConfigKeys ANNOUNCE =
             ConfigKeys.keys("announce", "per_second", "refresh", "to");
 
@@ -63,18 +47,17 @@ public final class AddressConfig {
         JsonFields.of(allowsOtherKeys ? knownKeys(config, problems) : config, CONFIG, problems)
                 .ifPresent(AddressConfig::checkOptions);
         config.find("interface")
-                .filter(name -> NOT_IN_AN_INTERFACE.matchesAnyOf(name.scalar().orElse("")))
+                .filter(name -> !AddressOptions.isInterfaceName(name.scalar().orElse("")))
                 .ifPresent(
                         name ->
                                 problems.error(
                                         name.position(),
                                         ProblemText.shown(name)
                                                 + " cannot be the name of an interface",
-                                        "Write one without quotes, backslashes, asterisks and slashes."));
+                                        "Write at most 15 characters, without blanks, quotes, backslashes, asterisks and slashes."));
         Optional<Json> routes = config.find("routes");
         if (routes.isPresent()
-                && !(routes.get() instanceof Json.TextNode text
-                        && ROUTES.matcher(text.value()).matches())) {
+                && !(routes.get() instanceof Json.TextNode text && Route.isList(text.value()))) {
             problems.error(
                     routes.get().position(),
                     ProblemText.shown(routes.get()) + " is no list of routes",
@@ -120,15 +103,19 @@ public final class AddressConfig {
         match(
                 config,
                 "rules",
-                RULES.pattern(),
+                Rule::isList,
                 "Write them as for `ip rule add`, with commas between them, such as \"from 192.0.2.0/24 table 100 priority 50\".");
         match(
                 config,
                 "label",
-                "(?=.{3,15}$)[\\w.-]+:[\\w.-]+",
+                AddressOptions::isLabel,
                 "Write the interface, a colon and a name, such as \"eth0:web\", in 15 characters at most.");
-        match(config, "scope", "global|site|link|host", "Write global, site, link or host.");
-        match(config, "connections", "reset|tickle", "Write reset or tickle.");
+        match(
+                config,
+                "scope",
+                it -> AddressOptions.Scope.parse(it).isPresent(),
+                "Write global, site, link or host.");
+        match(config, "connections", Set.of("reset", "tickle")::contains, "Write reset or tickle.");
         config.flag("noprefixroute");
         config.flag("source");
         config.object()
@@ -137,22 +124,20 @@ public final class AddressConfig {
                 .ifPresent(AddressConfig::checkAnnounce);
     }
 
-    private static void match(JsonFields config, String key, String pattern, String remedy) {
+    private static void match(
+            JsonFields config, String key, Predicate<String> isValid, String remedy) {
         Optional<String> text = config.text(key, remedy);
-        if (text.isPresent() && !text.get().matches(pattern)) {
+        if (text.isPresent() && !isValid.test(text.get())) {
             config.refuse(key, ProblemText.quoted(text.get()) + " is no value for " + key, remedy);
         }
     }
 
     private static void checkAnnounce(JsonFields announce) {
         String remedy = "Write \"arp-cache\", an address, or an IPv4 network of /22 or smaller.";
-        announce.whole("per_second", 1, 1000);
+        announce.whole("per_second", 1, AnnounceOptions.MAX_PER_SECOND);
         announce.duration("refresh", Duration.ofSeconds(1));
         for (Json item : announce.items("to", remedy)) {
-            String text = item.scalar().orElse("");
-            if (!text.equals("arp-cache")
-                    && !IpAddress.isLiteral(
-                            text.replaceFirst("^([\\d.]+)/(2[2-9]|3[0-2])$", "$1"))) {
+            if (item.scalar().flatMap(AnnounceOptions.Target::parse).isEmpty()) {
                 announce.problems()
                         .error(
                                 item.position(),

@@ -9,6 +9,8 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
+import flip.agent.config.address.AddressSpec;
+import flip.agent.config.address.Subnet;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
@@ -44,7 +46,6 @@ final class AddressSystems {
     private static final Pattern TOOL = Pattern.compile("(.*/)?ip_(up|driver)(\\.sh)?");
 
     private static final Pattern SHIPPED = Pattern.compile("(.*/)?ip_(up|down|driver)(\\.sh)?");
-    private static final Pattern PREFIX = Pattern.compile("[1-9][0-9]{0,2}");
 
     /**
      * Most addresses for scripts. On two cores, three servers acquired 300 in five seconds, and
@@ -270,7 +271,7 @@ final class AddressSystems {
     }
 
     private void checkPrefix(Json.TextNode datum, InetAddress address, Set<String> prefixes) {
-        int longest = address instanceof Inet4Address ? 32 : 128;
+        int longest = Subnet.maxPrefix(address);
         for (String prefix : prefixes) {
             if (address instanceof Inet4Address && isOfNetwork(address, prefix)) {
                 problems.error(
@@ -280,7 +281,7 @@ final class AddressSystems {
                                 + prefix,
                         "It means the network itself, or all of its hosts. Write another one.");
             }
-            if (!PREFIX.matcher(prefix).matches() || Integer.parseInt(prefix) > longest) {
+            if (AddressSpec.parsePrefix(address, prefix).isEmpty()) {
                 problems.error(
                         datum.position(),
                         ProblemText.quoted(prefix)

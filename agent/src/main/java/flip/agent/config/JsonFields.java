@@ -6,6 +6,7 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.os.DurationSyntax;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,7 +124,7 @@ final class JsonFields {
                         key,
                         Durations::of,
                         "a duration of whole milliseconds, at most "
-                                + Durations.MAX_DURATION.toDays()
+                                + DurationSyntax.MAX_DURATION.toDays()
                                 + " days",
                         Durations.REMEDY);
         if (duration.isPresent() && duration.get().compareTo(least) < 0) {

@@ -125,10 +125,10 @@ class ClusterConfigTextTest {
 
     @Test
     void theTextIsAscii() {
-        String text = text(Fixtures.documented().replace("lo0", "löö \\u0007 \\uD83D\\uDE00"));
+        String text = text(Fixtures.documented().replace("lo0", "löö\\u0007\\uD83D\\uDE00"));
 
         assertThat(text)
-                .contains("\"interface\":\"l\\u00f6\\u00f6 \\u0007 \\ud83d\\ude00\"")
+                .contains("\"interface\":\"l\\u00f6\\u00f6\\u0007\\ud83d\\ude00\"")
                 .matches("[ -~\t\n]*");
     }
 

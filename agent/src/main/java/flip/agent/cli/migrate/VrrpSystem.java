@@ -3,7 +3,8 @@ package flip.agent.cli.migrate;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import flip.agent.config.AddressConfig;
+import flip.agent.config.address.Route;
+import flip.agent.config.address.Rule;
 import flip.agent.os.ShellQuoting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,9 +49,8 @@ final class VrrpSystem {
             block.items("virtual_ipaddress").forEach(line -> address(line, block));
             block.items("virtual_ipaddress_excluded").forEach(line -> address(line, block));
             block.items("virtual_routes")
-                    .forEach(line -> route(line, block, "routes", AddressConfig.ROUTES));
-            block.items("virtual_rules")
-                    .forEach(line -> route(line, block, "rules", AddressConfig.RULES));
+                    .forEach(line -> route(line, block, "routes", Route::isList));
+            block.items("virtual_rules").forEach(line -> route(line, block, "rules", Rule::isList));
             block.items("track_interface")
                     .forEach(
                             line ->
@@ -130,7 +131,7 @@ final class VrrpSystem {
     }
 
     /** A route or rule comes with the first IPv4 address of its interface. */
-    private void route(Directive line, Directive instance, String key, Pattern known) {
+    private void route(Directive line, Directive instance, String key, Predicate<String> known) {
         String device = line.after("dev").or(() -> instance.get("interface")).orElse("");
         String text =
                 String.join(" ", line.words())
@@ -140,7 +141,7 @@ final class VrrpSystem {
                 Maps.filterKeys(addresses, it -> !it.contains(":")).values().stream()
                         .filter(it -> device.equals(it.get("interface")))
                         .findFirst();
-        if (config.isPresent() && known.matcher(text).matches()) {
+        if (config.isPresent() && known.test(text)) {
             config.get().merge(key, text, (before, next) -> before + ", " + next);
         } else {
             to.note(
