@@ -293,6 +293,8 @@
           <compilerArgs>
             <arg>-Xlint:all</arg>
             <arg>-Werror</arg>
+            <!-- By default, each + of strings makes classes at its first use. A failover runs such cold code. -->
+            <arg>-XDstringConcat=inline</arg>
             <!-- Error Prone needs whole classes, and a file with errors analysed up to the data flow. -->
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
