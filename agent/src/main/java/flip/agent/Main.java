@@ -8,6 +8,7 @@ import flip.agent.config.Settings;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
+import flip.agent.helper.HelperMain;
 import flip.agent.os.FileAccess;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
@@ -16,6 +17,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,10 @@ public final class Main {
 
     /** Runs one command. */
     public static void main(String[] arguments) {
+        if (arguments.length > 0 && arguments[0].equals("helper")) {
+            HelperMain.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+            return;
+        }
         try {
             if (List.of(arguments).contains("release")) { // The only other command that logs.
                 Logging.startBlocking();

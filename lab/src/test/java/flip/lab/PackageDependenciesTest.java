@@ -45,6 +45,9 @@ class PackageDependenciesTest {
             disk        ->
             script      -> config disk
             dump        ->
+            kernel      ->
+            helper.io   -> kernel
+            helper      -> kernel helper.io
             driver      -> script disk api telemetry
             plugins     -> script api telemetry
             address     -> api driver script config telemetry

@@ -6,7 +6,10 @@ import flip.agent.driver.DriverProcess;
 import flip.agent.driver.DriverStarter;
 import flip.agent.driver.DriverTimeouts;
 import flip.agent.driver.ResidentProgram;
+import flip.agent.driver.ResidentProgram.Demand;
+import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.driver.Supervisor;
+import flip.agent.os.PercentEncoding;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptResolver;
 import flip.agent.telemetry.Events;
@@ -167,7 +170,7 @@ public final class AddressWatch implements AutoCloseable {
     public void shareNeighbours(Set<String> interfaces) {
         String line =
                 interfaces.stream()
-                        .map(it -> " " + DriverMessage.encoded(it))
+                        .map(it -> " " + PercentEncoding.encode(it))
                         .collect(Collectors.joining("", NO_NEIGHBOURS, ""));
         change(
                 () -> {
@@ -236,7 +239,7 @@ public final class AddressWatch implements AutoCloseable {
     }
 
     private static String name(String system, String datum) {
-        return DriverMessage.encoded(system) + " " + DriverMessage.encoded(datum);
+        return PercentEncoding.encode(system) + " " + PercentEncoding.encode(datum);
     }
 
     private void send(String line) {

@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.agent.os.PercentEncoding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,9 @@ final class DriverLeases {
     private String line(String system, long until) {
         toldNanos.put(system, until);
         double its = itsMillis + (until - oursNanos) / NANOS_IN_A_MILLISECOND;
-        return "renew " + DriverMessage.encoded(system) + " " + Math.max(0, (long) Math.floor(its));
+        return "renew "
+                + PercentEncoding.encode(system)
+                + " "
+                + Math.max(0, (long) Math.floor(its));
     }
 }

@@ -2,10 +2,9 @@ package flip.agent.driver;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
+import flip.agent.os.PercentEncoding;
 import flip.agent.os.TextSanitizer;
 import flip.membership.protocol.Message;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -162,7 +161,7 @@ public sealed interface DriverMessage {
     }
 
     private static String name(Matcher line, int group) {
-        return decoded(line.group(group));
+        return PercentEncoding.decode(line.group(group));
     }
 
     private static String rest(Matcher line, int group) {
@@ -173,27 +172,5 @@ public sealed interface DriverMessage {
     static String shown(String text) {
         return TextSanitizer.printable(
                 text.substring(0, Math.min(text.length(), MAX_SHOWN_LENGTH)));
-    }
-
-    /** Writes each byte that is not visible ASCII, and %, as % and two digits. */
-    static String encoded(String name) {
-        StringBuilder text = new StringBuilder();
-        for (byte each : name.getBytes(StandardCharsets.UTF_8)) {
-            if (each > ' ' && each <= '~' && each != '%') {
-                text.append((char) each);
-            } else {
-                text.append("%%%02X".formatted(each & 0xff));
-            }
-        }
-        return text.toString();
-    }
-
-    /** Undoes {@link #encoded}. */
-    static String decoded(String text) {
-        try {
-            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            return text; // A % without two digits stands for itself.
-        }
     }
 }

@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.agent.os.PercentEncoding;
 import flip.systems.Run;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
@@ -37,8 +38,8 @@ final class DriverRequest {
                 "%s %s %s %s"
                         .formatted(
                                 run.verb().name().toLowerCase(Locale.ROOT),
-                                DriverMessage.encoded(run.system()),
-                                DriverMessage.encoded(run.datum()),
+                                PercentEncoding.encode(run.system()),
+                                PercentEncoding.encode(run.datum()),
                                 run.configJson());
         return new DriverRequest(Optional.of(run), text, answered);
     }

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.address.AddressWatch;
 import flip.agent.fuzz.Limits;
+import flip.agent.os.PercentEncoding;
 import flip.agent.script.ProcessThreads;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
@@ -186,7 +187,7 @@ public final class DriverFuzz {
 
     private static void line(String line) {
         Limits.tell(DriverMessage.of(line));
-        if (!DriverMessage.decoded(DriverMessage.encoded(line)).equals(line)) {
+        if (!PercentEncoding.decode(PercentEncoding.encode(line)).equals(line)) {
             throw new AssertionError("a name changes when it is told: " + line);
         }
         if (DriverMessage.shown(line).length() > DriverMessage.MAX_SHOWN_LENGTH) {

@@ -64,6 +64,23 @@ final class DriverFixture implements AutoCloseable {
         return driver;
     }
 
+    /**
+     * The environment of a helper whose kernel has a fault. The fault finds {@link #folder} in the
+     * variable FAULT_FOLDER, and its argument in FAULT_ARGUMENT.
+     *
+     * @param name a ForwardingKernel in the agent's tests, without "flip.agent.", such as
+     *     "helper.driver.Faults$Slow"
+     */
+    Map<String, String> withFault(String name, String... argument) {
+        return Map.of(
+                "FAULT",
+                name,
+                "FAULT_FOLDER",
+                folder.toString(),
+                "FAULT_ARGUMENT",
+                String.join(" ", argument));
+    }
+
     /** The environment in which a driver runs these lines of Perl once it has been read in. */
     Map<String, String> changed(String... perl) {
         try {

@@ -37,16 +37,35 @@ final class DriverSession implements AutoCloseable {
 
     /** Starts it and does not wait for it. */
     static DriverSession start(Host host, Path lock, Map<String, String> environment) {
-        return start(host, List.of(script("ip_driver.sh"), lock.toString()), environment);
+        List<String> command = new ArrayList<>(program("driver", environment));
+        command.add(lock.toString());
+        return start(host, command, environment);
     }
 
     /** Starts the watch on addresses, which is spoken to in lines as well. */
     static DriverSession watch(Host host, Map<String, String> environment) {
-        return start(host, List.of(script("ip_watch.sh")), environment);
+        return start(host, program("watch", environment), environment);
     }
 
-    private static String script(String name) {
-        return Repository.root().resolve("scripts").resolve(name).toString();
+    /** The shipped script, or the same helper with the fault of {@link DriverFixture#withFault}. */
+    private static List<String> program(String role, Map<String, String> environment) {
+        if (!environment.containsKey("FAULT")) {
+            return List.of(Repository.root().resolve("scripts/ip_" + role + ".sh").toString());
+        }
+        Path target = Repository.root().resolve("agent/target");
+        return List.of(
+                "nice",
+                "-n",
+                "-15",
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                target.resolve("flip.jar") + ":" + target.resolve("test-classes"),
+                "flip.agent.helper.FaultyHelper",
+                role);
     }
 
     private static DriverSession start(

@@ -1,0 +1,36 @@
+package flip.agent.helper;
+
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.NativeKernel;
+import flip.agent.os.Signals;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Entry point of the helper process. */
+public final class HelperMain {
+    private HelperMain() {}
+
+    public static void main(String[] arguments) {
+        run(List.of(arguments), UnaryOperator.identity());
+    }
+
+    /** Runs the helper, and ends the process. Tests wrap the kernel to inject faults. */
+    static void run(List<String> arguments, UnaryOperator<Kernel> wrapper) {
+        // A service manager signals all processes, but the agent decides on the order.
+        for (String signal : List.of("TERM", "INT", "HUP")) {
+            Signals.on(signal, () -> {});
+        }
+        int exitCode = 1;
+        try {
+            exitCode = serve(wrapper.apply(NativeKernel.load()), arguments);
+        } catch (IOException e) {
+            System.err.println("flip helper: " + e.getMessage());
+        }
+        Runtime.getRuntime().halt(exitCode);
+    }
+
+    private static int serve(Kernel kernel, List<String> arguments) throws IOException {
+        throw new IOException("usage: flip helper driver LOCK_FILE | watch | jobs LOCK_FILE");
+    }
+}
