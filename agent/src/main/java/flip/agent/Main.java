@@ -8,8 +8,6 @@ import flip.agent.config.Settings;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
-import flip.agent.helper.HelperMain;
-import flip.agent.os.FileAccess;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
@@ -17,7 +15,6 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
@@ -28,10 +25,6 @@ public final class Main {
 
     /** Runs one command. */
     public static void main(String[] arguments) {
-        if (arguments.length > 0 && arguments[0].equals("helper")) {
-            HelperMain.main(Arrays.copyOfRange(arguments, 1, arguments.length));
-            return;
-        }
         try {
             if (List.of(arguments).contains("release")) { // The only other command that logs.
                 Logging.startBlocking();
@@ -52,8 +45,7 @@ public final class Main {
     private static int agent(Path config, Optional<String> id) {
         ReadResult readResult = readSettings(config, LocalIdSource.of(id));
         if (readResult instanceof ReadResult.Accepted accepted) {
-            Logging.startAsync(
-                    accepted.settings(), () -> unpackDirs(config, accepted.settings().dataDir()));
+            Logging.startAsync(accepted.settings());
             try {
                 Agent agent = new Agent(config, accepted.settings());
                 Signals.on("TERM", agent::leave);
@@ -72,14 +64,6 @@ public final class Main {
         }
         System.err.println(TextSanitizer.printableJson(readResult.report()));
         return Agent.CANNOT_START;
-    }
-
-    /** Folders for a native library. Hardened hosts mount /tmp with noexec. */
-    private static List<Path> unpackDirs(Path config, Path dataDir) {
-        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        return FileAccess.openPart(dataDir, config).isEmpty()
-                ? List.of(temporary, dataDir)
-                : List.of(temporary);
     }
 
     /** Reads the settings with which an agent starts. */

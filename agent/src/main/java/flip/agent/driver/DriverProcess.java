@@ -86,6 +86,7 @@ public final class DriverProcess {
         command.add(file.toString());
         lock.ifPresent(each -> command.add(each.toString()));
         ProcessBuilder builder = ProcessLauncher.userProgram(command).directory(folder.toFile());
+        builder.environment().putAll(HelperLauncher.environment());
         return new DriverProcess(builder.start(), lock);
     }
 

@@ -10,6 +10,7 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
 import com.sun.jna.Platform;
 import com.sun.jna.StringArray;
+import flip.agent.os.JnaLoader;
 import flip.membership.protocol.Moment;
 import java.io.File;
 import java.io.IOException;
@@ -72,7 +73,7 @@ public final class NativeKernel implements Kernel {
                             + ": use \"alive\": \"ip_up\", \"down\": \"ip_down\"");
         }
         try {
-            System.setProperty("jna.platform.library.path", ""); // Or JNA runs ldconfig.
+            JnaLoader.load();
             Kernel kernel = new NativeKernel();
             kernel.now();
             return kernel;

@@ -1,7 +1,5 @@
 package flip.agent.os;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
@@ -12,9 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnixDatagramSocket implements Closeable {
     private static final short AF_UNIX = 1;
-    private static final int MAX_LIBRARY_BYTES = 256 * 1024;
 
     /** Functions of the C library. */
     interface Libc extends Library {
@@ -47,19 +42,14 @@ public final class UnixDatagramSocket implements Closeable {
         this.descriptor = libc.socket(AF_UNIX, datagram, 0);
     }
 
-    /**
-     * Connects to a socket.
-     *
-     * @param unpackDirs JNA unpacks its native library into the first of these folders that allows
-     *     programs
-     */
-    public static UnixDatagramSocket connect(Path path, List<Path> unpackDirs) throws IOException {
+    /** Connects to a socket. */
+    public static UnixDatagramSocket connect(Path path) throws IOException {
         byte[] name = path.toString().getBytes(StandardCharsets.UTF_8);
         byte[] address = new byte[Short.BYTES + name.length + 1];
         ByteBuffer.wrap(address).order(ByteOrder.nativeOrder()).putShort(AF_UNIX).put(name);
         UnixDatagramSocket socket = null;
         try {
-            socket = new UnixDatagramSocket(libc(unpackDirs));
+            socket = new UnixDatagramSocket(libc());
             socket.libc.connect(socket.descriptor, address, address.length);
             return socket;
         } catch (LastErrorException e) {
@@ -89,50 +79,11 @@ public final class UnixDatagramSocket implements Closeable {
         return new IOException(String.valueOf(e.getMessage()).replaceFirst("^\\[\\d+] ", ""), e);
     }
 
-    private static synchronized Libc libc(List<Path> unpackDirs) throws IOException {
+    private static synchronized Libc libc() throws IOException {
         if (loaded == null) {
-            Path folder = executableFolder(unpackDirs);
-            try {
-                System.setProperty("jna.tmpdir", folder.toString());
-                System.setProperty("jna.platform.library.path", ""); // Or JNA runs ldconfig.
-                loaded = Native.load("c", Libc.class);
-            } catch (LinkageError e) {
-                throw new IOException(
-                        "cannot load JNA, which the socket needs: " + e.getMessage(), e);
-            } finally {
-                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
+            JnaLoader.load();
+            loaded = Native.load("c", Libc.class);
         }
         return loaded;
-    }
-
-    /**
-     * Makes a private folder for JNA, which has only one try, and fails on a full or noexec disk.
-     */
-    private static Path executableFolder(List<Path> parents) throws IOException {
-        IOException failure =
-                new IOException(
-                        "the socket needs a native library, but these folders are missing, read-only, full or noexec: "
-                                + parents);
-        for (Path parent : parents) {
-            try {
-                if (allowsPrograms(parent)) {
-                    return Files.createTempDirectory(parent, "flip-jna");
-                }
-            } catch (IOException e) {
-                failure.addSuppressed(e);
-            }
-        }
-        throw failure;
-    }
-
-    private static boolean allowsPrograms(Path folder) throws IOException {
-        Path probe = Files.createTempFile(folder, "flip-jna", "");
-        try {
-            Files.write(probe, new byte[MAX_LIBRARY_BYTES]);
-            return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
-        } finally {
-            Files.delete(probe);
-        }
     }
 }

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /** Configuration of Logback. All other code logs through SLF4J. */
@@ -50,12 +49,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
         setConsole(loggers(), System.out::print);
     }
 
-    /**
-     * Logs as the settings say. Lines are dropped when their reader is too slow.
-     *
-     * @param unpackDirs folders that can take the native library for a local syslog socket
-     */
-    public static void startAsync(Settings settings, Supplier<List<Path>> unpackDirs) {
+    /** Logs as the settings say. Lines are dropped when their reader is too slow. */
+    public static void startAsync(Settings settings) {
         LogSettings log = settings.log();
         Level level = Level.convertAnSLF4JLevel(settings.logLevel());
         boolean debug =
@@ -72,8 +67,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
             startConsole(log.format(), byMask);
             return;
         }
-        SyslogOutput output =
-                new SyslogOutput(log.syslog().get(), unpackDirs, SyslogOutput.RETRY_DELAY);
+        SyslogOutput output = new SyslogOutput(log.syslog().get(), SyslogOutput.RETRY_DELAY);
         syslog = Optional.of(output);
         // Under systemd, /dev/log is the journal too, which would get each line twice.
         boolean duplicate = isJournal() && log.syslog().get().equals(LogSettings.DEV_LOG);

@@ -7,13 +7,10 @@ import flip.agent.os.UnixDatagramSocket;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.PortUnreachableException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +34,6 @@ final class SyslogOutput implements BoundedAsyncAppender.Output {
     private static final int MAX_MESSAGE_BYTES = 8000;
 
     private final LogSettings.Target target;
-    private final Supplier<List<Path>> unpackDirs;
     private final Duration retryDelay;
 
     // Only on the writing thread.
@@ -51,12 +47,10 @@ final class SyslogOutput implements BoundedAsyncAppender.Output {
     /**
      * Connects with the first message.
      *
-     * @param unpackDirs see {@link UnixDatagramSocket#connect}
      * @param retryDelay a write that takes three times as long counts as stalled
      */
-    SyslogOutput(LogSettings.Target target, Supplier<List<Path>> unpackDirs, Duration retryDelay) {
+    SyslogOutput(LogSettings.Target target, Duration retryDelay) {
         this.target = target;
-        this.unpackDirs = unpackDirs;
         this.retryDelay = retryDelay;
     }
 
@@ -113,8 +107,7 @@ final class SyslogOutput implements BoundedAsyncAppender.Output {
 
     private SyslogConnection connect() throws IOException {
         return target instanceof LogSettings.LocalSocket local
-                ? new SyslogConnection.Local(
-                        UnixDatagramSocket.connect(local.path(), unpackDirs.get()))
+                ? new SyslogConnection.Local(UnixDatagramSocket.connect(local.path()))
                 : SyslogConnection.open((LogSettings.RemoteHost) target, attempts);
     }
 

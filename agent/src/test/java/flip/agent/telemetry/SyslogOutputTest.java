@@ -12,7 +12,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -27,7 +26,6 @@ class SyslogOutputTest {
             new SyslogOutput(
                     new LogSettings.RemoteHost(
                             "127.0.0.1", server.getLocalPort(), LogSettings.Protocol.TCP),
-                    List::of,
                     Duration.ofMillis(200));
     private final BoundedAsyncAppender queue =
             new BoundedAsyncAppender("test", output, BoundedAsyncAppender.MAX_BYTES, count -> {});
