@@ -47,6 +47,8 @@ class PackageDependenciesTest {
             dump        ->
             kernel      ->
             helper.io   -> kernel
+            helper.net  -> kernel helper.io config.address
+            helper.driver -> kernel helper.io helper.net
             helper      -> kernel helper.io
             driver      -> script disk api telemetry
             plugins     -> script api telemetry
