@@ -1,0 +1,223 @@
+package flip.agent.helper.driver;
+
+import flip.agent.helper.io.DriverLock;
+import flip.agent.helper.io.Log;
+import flip.agent.kernel.AddressKey;
+import flip.agent.kernel.ErrnoException;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.NetlinkNftables;
+import flip.agent.kernel.Nftables.DeleteTable;
+import flip.agent.kernel.Nftables.Table;
+import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a driver does with nftables: the {@link KernelLease} and the {@link
+ * LeavingTable}. On a host that lacks one of them, its methods do nothing. A method that declares
+ * no exception logs its failures. Not thread-safe.
+ */
+public final class PacketFilter implements AutoCloseable {
+    /** No host has these addresses: see RFC 1122 §3.2.1.3 and RFC 6666. */
+    private static final List<String> REHEARSAL_ADDRESSES = List.of("0.0.0.1", "100::1");
+
+    /** No interface has this index. */
+    private static final int REHEARSAL_INDEX = 0;
+
+    private final Kernel kernel;
+    private final Log log;
+    private final String tag;
+    private final NetlinkNftables nftables;
+    private final LeavingTable leaving;
+    private final KernelLease lease;
+
+    private boolean hasNftables;
+    private boolean prepared;
+    private @Nullable String whyNoLeases;
+
+    /**
+     * Why a system got no kernel lease.
+     *
+     * @param expired whether the only reason is that its lease is over, or nearly
+     */
+    public record Refusal(String reason, boolean expired) {}
+
+    private PacketFilter(Kernel kernel, Log log, DriverLock lock) {
+        this.kernel = kernel;
+        this.log = log;
+        tag = lock.tag();
+        nftables = new NetlinkNftables(kernel);
+        leaving = new LeavingTable(nftables, new NftRunner(kernel, lock.fd()), tag);
+        lease = new KernelLease(nftables, leaving::createWith, kernel::now, log, tag);
+    }
+
+    /**
+     * Asks whether the kernel has nftables. Changes nothing, and starts no process.
+     *
+     * @throws IOException if the kernel cannot tell now. A passing shortage must not leave a driver
+     *     without kernel leases for as long as it runs.
+     */
+    public static PacketFilter open(Kernel kernel, Log log, DriverLock lock) throws IOException {
+        PacketFilter filter = new PacketFilter(kernel, log, lock);
+        try {
+            filter.nftables.tables(); // The socket alone also opens without nf_tables.
+            filter.hasNftables = true;
+        } catch (IOException e) {
+            filter.close();
+            if (!(e instanceof ErrnoException refusal) || refusal.isTransient()) {
+                throw e;
+            }
+            filter.whyNoLeases = "this kernel has no nftables: " + e.getMessage();
+        }
+        return filter;
+    }
+
+    /**
+     * Returns the addresses that a former driver with this lock had under a kernel lease. Changes
+     * nothing, and starts no process.
+     */
+    public Set<AddressKey> leftovers() throws IOException {
+        if (!hasNftables) {
+            return Set.of();
+        }
+        Set<AddressKey> keys = lease.readGuarded();
+        keys.removeIf(key -> key.index() == REHEARSAL_INDEX);
+        return keys;
+    }
+
+    /**
+     * Replaces the tables of a former driver by empty ones, and so finds out what this host can do.
+     *
+     * @param keepGuarding whether some {@link #leftovers} are still on the host. Then they stay
+     *     guarded, without a lease.
+     */
+    public void prepare(boolean keepGuarding) throws IOException {
+        if (!hasNftables) {
+            return;
+        }
+        if (keepGuarding) {
+            lease.inherit(leftovers());
+        }
+        prepared = true;
+        for (Table table : nftables.tables()) {
+            if (table.name().startsWith(tag + "_") && !(keepGuarding && lease.owns(table))) {
+                nftables.commit(List.of(new DeleteTable(table)));
+            }
+        }
+        try {
+            lease.rebuild(Nft.START_TIMEOUT);
+            rehearse();
+        } catch (NftRunner.UnsupportedException e) {
+            whyNoLeases = e.getMessage();
+            prepareOnlyTheDrop();
+        } catch (IOException e) {
+            // A busy host keeps the protection: each `alive` tries again, or fails.
+            log.warn("the trial of a kernel lease failed: " + e.getMessage());
+        }
+    }
+
+    private void prepareOnlyTheDrop() {
+        try {
+            leaving.createWith("", Nft.TIMEOUT);
+        } catch (IOException e) {
+            log.warn("clients can connect to an address while it leaves: " + e.getMessage());
+        }
+    }
+
+    /** Runs the code of a takeover and a release, so that the first real ones are fast. */
+    private void rehearse() throws IOException {
+        Map<AddressKey, String> systems = new HashMap<>();
+        for (String address : REHEARSAL_ADDRESSES) {
+            systems.put(new AddressKey(REHEARSAL_INDEX, InetAddress.getByName(address)), tag);
+        }
+        Refusal refusal =
+                renew(Map.of(tag, kernel.now().plus(Duration.ofMinutes(1))), systems).get(tag);
+        clearCopies(systems.keySet());
+        dropIncoming(systems.keySet());
+        liftDrop();
+        unguard(systems.keySet());
+        if (refusal != null) {
+            throw new IOException(refusal.reason());
+        }
+    }
+
+    /** Returns why this host has no kernel leases, if so. Valid after {@link #prepare}. */
+    public Optional<String> whyNoLeases() {
+        return Optional.ofNullable(whyNoLeases);
+    }
+
+    /**
+     * Guards more addresses, and renews the leases of all guarded ones. Returns only the systems
+     * that got no lease. A new address must be passed to {@link #unguard} later, even if its system
+     * was refused.
+     *
+     * @param leaseEnds the end of the lease for each system; a missing one counts as ended
+     */
+    public Map<String, Refusal> renew(
+            Map<String, Moment> leaseEnds, Map<AddressKey, String> systemOfNewAddresses) {
+        return whyNoLeases == null ? lease.renew(leaseEnds, systemOfNewAddresses) : Map.of();
+    }
+
+    /** Frees held addresses from tables that a firewall tool has restored. */
+    public void clearCopies(Collection<AddressKey> keys) {
+        try {
+            if (whyNoLeases == null && !keys.isEmpty()) {
+                lease.clearCopies(keys);
+            }
+        } catch (IOException e) {
+            log.warn("cannot look for restored tables: " + e.getMessage());
+        }
+    }
+
+    /** Stops guarding addresses that are no longer on the host. Ignores unguarded ones. */
+    public void unguard(Collection<AddressKey> keys) {
+        try {
+            lease.unguard(keys);
+        } catch (IOException e) {
+            log.warn("the tables of kernel leases will be rebuilt: " + e.getMessage());
+        }
+    }
+
+    /** Drops incoming packets for addresses that are about to be removed, for 2 s at most. */
+    public void dropIncoming(Collection<AddressKey> keys) {
+        try {
+            leaving.drop(LeaseTables.addresses(keys));
+        } catch (IOException e) {
+            log.warn("cannot drop the packets for a leaving address: " + e.getMessage());
+        }
+    }
+
+    /** Ends all drops of {@link #dropIncoming}. */
+    public void liftDrop() {
+        try {
+            leaving.lift();
+        } catch (IOException e) {
+            log.warn("cannot reset the table for leaving addresses: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Deletes the tables, except those that still guard an address. Without {@link #prepare}, it
+     * deletes none.
+     */
+    @Override
+    public void close() {
+        try (nftables) {
+            if (prepared) {
+                prepared = false;
+                leaving.delete();
+                lease.deleteIfIdle();
+            }
+        } catch (IOException e) {
+            log.warn("cannot delete the tables " + tag + "_*: " + e.getMessage());
+        }
+    }
+}
