@@ -1,7 +1,5 @@
 package flip.agent.address;
 
-import static com.google.common.collect.ImmutableSetMultimap.toImmutableSetMultimap;
-
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
@@ -126,7 +124,24 @@ final class LocalNetwork {
 
     private Stream<Watched> here() {
         return configured.stream()
-                .filter(each -> addresses.containsEntry(main(each), each.address()));
+                .filter(
+                        each ->
+                                places(each)
+                                        .anyMatch(
+                                                it -> addresses.containsEntry(it, each.address())));
+    }
+
+    /** Interfaces from which a release removes the address. */
+    private Stream<String> places(Watched each) {
+        return Stream.concat(Stream.of(main(each)), each.mac().map(it -> it.linkName()).stream());
+    }
+
+    /** Whether the address brings routes, or a subnet on the link of its virtual MAC. */
+    private static boolean isRouted(Watched each) {
+        return each.routed()
+                || each.mac()
+                        .filter(it -> Interfaces.hasRoute(it.linkName(), isIpv4(each.address())))
+                        .isPresent();
     }
 
     private String main(Watched each) {
@@ -234,7 +249,10 @@ final class LocalNetwork {
     /** Sentences about addresses that are here, and do not work as they should. */
     ImmutableList<Problem> problems(Set<DatumName> outdated) {
         ImmutableSetMultimap<InetAddress, String> expected =
-                configured.stream().collect(toImmutableSetMultimap(Watched::address, this::main));
+                configured.stream()
+                        .collect(
+                                ImmutableSetMultimap.flatteningToImmutableSetMultimap(
+                                        Watched::address, this::places));
         ImmutableList.Builder<Problem> problems = ImmutableList.builder();
         for (Watched each : configured) {
             Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address()))
@@ -245,7 +263,7 @@ final class LocalNetwork {
         }
         // One for each interface and version of IP: the others would say the same.
         Map<String, Watched> first = new TreeMap<>();
-        here().filter(each -> each.ours() && !each.routed())
+        here().filter(each -> each.ours() && !isRouted(each))
                 .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
         for (Watched each : first.values()) {
             if (isMute(main(each), isIpv4(each.address()), expected.keySet())) {
@@ -316,7 +334,7 @@ final class LocalNetwork {
         Map<DatumName, String> found = new TreeMap<>();
         for (Watched each : configured) {
             boolean ipv4 = isIpv4(each.address());
-            if (!each.routed()
+            if (!isRouted(each)
                     && candidate.test(each.name())
                     && known.computeIfAbsent(
                             main(each) + ipv4,

@@ -6,6 +6,7 @@ import flip.agent.config.address.AddressOptions;
 import flip.agent.config.address.AnnounceOptions;
 import flip.agent.config.address.Route;
 import flip.agent.config.address.Rule;
+import flip.agent.config.address.VirtualMac;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
@@ -22,6 +23,7 @@ final class AddressConfig {
                     ImmutableSortedSet.of(
                             "interface",
                             "prefix",
+                            "mac",
                             "routes",
                             "rules",
                             "label",
@@ -116,6 +118,13 @@ final class AddressConfig {
                 it -> AddressOptions.Scope.parse(it).isPresent(),
                 "Write global, site, link or host.");
         match(config, "connections", Set.of("reset", "tickle")::contains, "Write reset or tickle.");
+        match(
+                config,
+                "mac",
+                it -> VirtualMac.parse(it).isPresent(),
+                "Write a unicast MAC, such as \""
+                        + VirtualMac.EXAMPLE
+                        + "\": its first byte is even, and not all bytes are zero.");
         config.flag("noprefixroute");
         config.flag("source");
         config.object()

@@ -62,6 +62,7 @@ final class AddressSystems {
 
     private final Json.ObjectNode root;
     private final Problems problems;
+    private final VirtualMacCheck macs;
     private final ImmutableList<ServerEntry> servers;
     private final Multimap<InetAddress, Use> uses = ArrayListMultimap.create();
     private final Set<String> withoutInterface = new HashSet<>();
@@ -86,6 +87,7 @@ final class AddressSystems {
         this.root = file.object();
         this.problems = file.problems();
         this.servers = servers;
+        this.macs = new VirtualMacCheck(problems);
     }
 
     /** Checks all systems, also in a file with other errors. */
@@ -159,7 +161,13 @@ final class AddressSystems {
                 configs.put(server.id(), CanonicalJson.merged(config, overrides));
             }
         }
-        checkData(system, spec.items("data"), configs.buildOrThrow());
+        ImmutableMap<ServerId, Json.ObjectNode> byServer = configs.buildOrThrow();
+        for (Json item : spec.items("data")) {
+            checkData(
+                    new VirtualMacCheck.Item(system, spec, item.position()),
+                    ImmutableList.of(item),
+                    byServer);
+        }
     }
 
     /** Warns of more addresses than scripts can handle. */
@@ -203,13 +211,15 @@ final class AddressSystems {
      * @param configs config of these data on each server that carries the system
      */
     private void checkData(
-            String system, ImmutableList<Json> data, Map<ServerId, Json.ObjectNode> configs) {
+            VirtualMacCheck.Item item,
+            ImmutableList<Json> data,
+            Map<ServerId, Json.ObjectNode> configs) {
         for (Json datum : data) {
             if (datum instanceof Json.TextNode text) {
-                checkDatum(system, text, configs);
+                checkDatum(item, text, configs);
             } else if (datum instanceof Json.ObjectNode members) {
                 Json.ObjectNode own = members.object("config");
-                AddressConfig.check(own, withUserPrograms.contains(system), problems);
+                AddressConfig.check(own, withUserPrograms.contains(item.system()), problems);
                 Map<ServerId, Json.ObjectNode> merged =
                         own.members().isEmpty()
                                 ? configs
@@ -217,17 +227,20 @@ final class AddressSystems {
                                         Maps.transformValues(
                                                 configs,
                                                 config -> CanonicalJson.merged(config, own)));
-                checkData(system, members.items("group"), merged);
+                checkData(item, members.items("group"), merged);
                 if (members.find("group").isEmpty()
                         && members.find("id").orElse(members) instanceof Json.TextNode text) {
-                    checkDatum(system, text, merged);
+                    checkDatum(item, text, merged);
                 }
             }
         }
     }
 
     private void checkDatum(
-            String system, Json.TextNode datum, Map<ServerId, Json.ObjectNode> configs) {
+            VirtualMacCheck.Item item,
+            Json.TextNode datum,
+            Map<ServerId, Json.ObjectNode> configs) {
+        String system = item.system();
         if (!NameSyntax.fault(datum.value()).isEmpty()) {
             return; // It was reported already.
         }
@@ -262,6 +275,7 @@ final class AddressSystems {
                         "Add \"interface\" to the config of system " + system + ".");
             }
         }
+        macs.check(item, datum.value(), configs);
         String by =
                 "the same address as " + ProblemText.quoted(datum.value()) + " of system " + system;
         checkOnlyUse(

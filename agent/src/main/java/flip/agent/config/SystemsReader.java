@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Reads {@code cluster.system}, as it is for one server. */
 final class SystemsReader {
-    private static final ImmutableMap<String, SystemSpec.Kind> KINDS =
+    static final ImmutableMap<String, SystemSpec.Kind> KINDS =
             ImmutableMap.of(
                     "shard", SystemSpec.Kind.SHARD,
                     "sharded", SystemSpec.Kind.SHARD,

@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableSet;
+import flip.agent.config.address.VirtualMac;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchedAddresses {
     private static final String INTERFACE = ScriptConfigs.PREFIX + "interface";
+    private static final String MAC = ScriptConfigs.PREFIX + "mac";
     private static final String ROUTES = ScriptConfigs.PREFIX + "routes";
 
     /** Interfaces without other hosts. */
@@ -47,9 +49,15 @@ public final class WatchedAddresses {
      * @param place name of the interface
      * @param ours whether this server may get it
      * @param routed whether routes come with it
+     * @param mac the virtual MAC, on whose link the address is held
      */
     public record Watched(
-            DatumName name, String place, InetAddress address, boolean ours, boolean routed) {}
+            DatumName name,
+            String place,
+            InetAddress address,
+            boolean ours,
+            boolean routed,
+            Optional<VirtualMac> mac) {}
 
     /**
      * All such addresses that the tools of flip hold. A script of the user's own may make the
@@ -69,7 +77,10 @@ public final class WatchedAddresses {
                     InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());
                     boolean routed = datum.environment().containsKey(ROUTES);
-                    all.add(new Watched(name, place, address, ours, routed));
+                    Optional<VirtualMac> mac =
+                            Optional.ofNullable(datum.environment().get(MAC))
+                                    .flatMap(VirtualMac::parse);
+                    all.add(new Watched(name, place, address, ours, routed, mac));
                 }
             }
         }

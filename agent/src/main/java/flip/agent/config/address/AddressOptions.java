@@ -21,6 +21,7 @@ import java.util.Set;
  */
 public record AddressOptions(
         String interfaceName,
+        Optional<VirtualMac> mac,
         boolean kernelLease,
         List<Route> routes,
         List<Rule> rules,
@@ -83,6 +84,7 @@ public record AddressOptions(
     static AddressOptions of(ConfigValues config, String system, boolean ipv4) {
         return new AddressOptions(
                 interfaceName(config.text("interface"), system),
+                mac(config.text("mac"), system),
                 config.flag("kernel_lease"),
                 ipv4 ? routes(config.text("routes"), system) : List.of(),
                 ipv4 ? rules(config.text("rules"), system) : List.of(),
@@ -106,6 +108,18 @@ public record AddressOptions(
                     "\"" + text + "\" cannot be an interface" + remedy("interface", system));
         }
         return text;
+    }
+
+    private static Optional<VirtualMac> mac(String text, String system) {
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<VirtualMac> mac = VirtualMac.parse(text);
+        if (mac.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is not a unicast MAC" + remedy("mac", system));
+        }
+        return mac;
     }
 
     private static List<Route> routes(String text, String system) {
