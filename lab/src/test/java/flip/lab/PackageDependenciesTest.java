@@ -45,7 +45,7 @@ class PackageDependenciesTest {
             disk        ->
             script      -> config disk
             dump        ->
-            kernel      ->
+            kernel      -> config.address
             helper.io   -> kernel
             helper.net  -> kernel helper.io config.address
             helper.driver -> kernel helper.io helper.net
