@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
+import java.util.TreeMap;
 
 /**
  * Run of a script, or request to a driver.
@@ -32,5 +33,12 @@ public record Run(
     /** Configured name of the script, or of the driver. */
     public String script() {
         return resourceAgent.name(verb);
+    }
+
+    /** Returns this run with one more variable in its environment. */
+    public Run withVariable(String name, String value) {
+        TreeMap<String, String> variables = new TreeMap<>(environment);
+        variables.put(name, value);
+        return new Run(id, system, datum, verb, resourceAgent, configJson, ImmutableSortedMap.copyOfSorted(variables), limit, answerLimit);
     }
 }

@@ -39,6 +39,9 @@ public final class AddressWatch implements AutoCloseable {
 
     private static final String NO_NEIGHBOURS = "neighbours";
 
+    /** A request, and the word in {@code hello} by which a watch offers it. */
+    private static final String EXPECT = "expect";
+
     /** Longest pause between two looks whether the watch answers. */
     private static final Duration POLL_PERIOD = Duration.ofSeconds(5);
 
@@ -64,6 +67,9 @@ public final class AddressWatch implements AutoCloseable {
     /** Lines that name the watched addresses, by system and datum. */
     private final Map<String, String> watched = new TreeMap<>();
 
+    /** Lines that name the addresses that scripts are adding, by system and datum. */
+    private final Map<String, String> expected = new TreeMap<>();
+
     /** Questions without an answer, by system and datum. */
     private final Map<String, Question> questions = new TreeMap<>();
 
@@ -73,6 +79,7 @@ public final class AddressWatch implements AutoCloseable {
     private boolean wanted;
     private volatile boolean ready;
     private boolean isLeaseAsked;
+    private boolean offersExpect;
 
     /** End of the permission to announce. Empty before it is known. */
     private Optional<Long> leaseUntilNanos = Optional.empty();
@@ -125,12 +132,43 @@ public final class AddressWatch implements AutoCloseable {
                 });
     }
 
+    /**
+     * Has an address announced as soon as a script has added it. Call {@link #watch} or {@link
+     * #cancelExpected} when the script has ended.
+     *
+     * @return false if the script must announce the address itself
+     */
+    public boolean expect(String system, String datum, String configJson) {
+        String name = name(system, datum);
+        String line = EXPECT + " " + name + " " + configJson;
+        change(
+                () -> {
+                    expected.put(name, line);
+                    if (offersExpect) {
+                        send(line);
+                    }
+                });
+        return supervisor.query(protocol -> ready && offersExpect);
+    }
+
+    /** Undoes {@link #expect} after the script has failed. A watched address stays watched. */
+    public void cancelExpected(String system, String datum) {
+        String name = name(system, datum);
+        change(
+                () -> {
+                    if (expected.remove(name) != null && offersExpect) {
+                        send(watched.getOrDefault(name, "unwatch " + name));
+                    }
+                });
+    }
+
     /** Watches an address that is held here. Its config names the interface. */
     public void watch(String system, String datum, String configJson) {
         String name = name(system, datum);
         String line = "watch " + name + " " + configJson;
         change(
                 () -> {
+                    expected.remove(name);
                     watched.put(name, line);
                     send(line);
                 });
@@ -276,6 +314,7 @@ public final class AddressWatch implements AutoCloseable {
         @Override
         public void onHello(String words, long nowNanos) {
             ready = true;
+            offersExpect = List.of(words.split(" ", -1)).contains(EXPECT);
             orders.add(new Directive.Ready());
             trouble.ifPresent(
                     why ->
@@ -292,6 +331,9 @@ public final class AddressWatch implements AutoCloseable {
                 send(neighbours);
             }
             watched.values().forEach(AddressWatch.this::send);
+            if (offersExpect) {
+                expected.values().forEach(AddressWatch.this::send);
+            }
             questions.values().forEach(question -> send(question.line()));
         }
 

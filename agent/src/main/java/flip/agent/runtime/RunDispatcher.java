@@ -107,7 +107,7 @@ final class RunDispatcher {
         if (run.resourceAgent() instanceof ResourceAgent.Driver) {
             drivers.run(run, ended, loop::submit);
         } else {
-            services.scripts().run(run, loop.leaseLeft(), ended);
+            services.scripts().run(loop.watch().beforeScript(run), loop.leaseLeft(), ended);
         }
     }
 

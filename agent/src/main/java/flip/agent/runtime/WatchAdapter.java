@@ -81,12 +81,26 @@ final class WatchAdapter {
                 .isPresent();
     }
 
+    /**
+     * Has the watch announce the address that a script is about to add.
+     *
+     * @return the run; with {@code FLIP_ANNOUNCED=1} if the script need not announce
+     */
+    Run beforeScript(Run run) {
+        return alives.containsKey(run.id())
+                        && watch.expect(run.system(), run.datum(), run.configJson())
+                ? run.withVariable("FLIP_ANNOUNCED", "1")
+                : run;
+    }
+
     /** Notes the end of a run. */
     void ended(long id, RunOutcome runOutcome) {
         Run run = alives.remove(id);
         if (run != null && runOutcome instanceof RunOutcome.Succeeded) {
             held.add(new DatumName(run.system(), run.datum()));
             watch.watch(run.system(), run.datum(), run.configJson());
+        } else if (run != null) {
+            watch.cancelExpected(run.system(), run.datum());
         }
     }
 

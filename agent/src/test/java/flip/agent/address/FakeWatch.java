@@ -78,7 +78,7 @@ public final class FakeWatch implements AutoCloseable {
         }
     }
 
-    FakeWatch with(String file, String text) throws IOException {
+    public FakeWatch with(String file, String text) throws IOException {
         Files.writeString(folder.resolve(file), text);
         return this;
     }
