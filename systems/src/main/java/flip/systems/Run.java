@@ -39,6 +39,15 @@ public record Run(
     public Run withVariable(String name, String value) {
         TreeMap<String, String> variables = new TreeMap<>(environment);
         variables.put(name, value);
-        return new Run(id, system, datum, verb, resourceAgent, configJson, ImmutableSortedMap.copyOfSorted(variables), limit, answerLimit);
+        return new Run(
+                id,
+                system,
+                datum,
+                verb,
+                resourceAgent,
+                configJson,
+                ImmutableSortedMap.copyOfSorted(variables),
+                limit,
+                answerLimit);
     }
 }

@@ -17,6 +17,14 @@ public record Link(int index, String name, int type, int flags, String mac, Stri
     static final int IFLA_ADDRESS = 1;
     static final int IFLA_IFNAME = 3;
     static final int IFLA_PERM_ADDRESS = 54;
+    private static final int IFLA_EVENT = 44;
+    private static final int IFLA_EVENT_BONDING_FAILOVER = 3;
+    private static final int IFLA_EVENT_NOTIFY_PEERS = 4;
+
+    // linux/if.h
+    private static final int IFF_LOOPBACK = 0x8;
+    private static final int IFF_RUNNING = 0x40;
+    private static final int IFF_NOARP = 0x80;
 
     /** Reads RTM_NEWLINK or RTM_DELLINK. Returns nothing for other messages. */
     public static Optional<Link> decode(NetlinkMessage message) throws IOException {
@@ -32,6 +40,28 @@ public record Link(int index, String name, int type, int flags, String mac, Stri
                         message.u32(8),
                         mac(attributes, IFLA_ADDRESS),
                         mac(attributes, IFLA_PERM_ADDRESS)));
+    }
+
+    public boolean isLoopback() {
+        return (flags & IFF_LOOPBACK) != 0;
+    }
+
+    /** Returns whether the interface is up, and has a carrier. */
+    public boolean isRunning() {
+        return (flags & IFF_RUNNING) != 0;
+    }
+
+    public boolean hasArp() {
+        return (flags & IFF_NOARP) == 0;
+    }
+
+    /**
+     * Returns whether a notification asks to tell the neighbours, as after the failover of a bond
+     * or the migration of a virtual machine.
+     */
+    public static boolean asksToNotifyPeers(NetlinkMessage message) throws IOException {
+        int event = message.attributes(IFINFOMSG_SIZE).u32(IFLA_EVENT, 0);
+        return event == IFLA_EVENT_BONDING_FAILOVER || event == IFLA_EVENT_NOTIFY_PEERS;
     }
 
     private static String mac(Attributes attributes, int type) throws IOException {

@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,8 +30,11 @@ public final class Rtnetlink implements AutoCloseable {
 
     // netdevice(7)
     private static final int SIOCGIFNAME = 0x8910;
+    private static final int SIOCGIFFLAGS = 0x8913;
+    private static final int SIOCGIFHWADDR = 0x8927;
     private static final int SIOCGIFINDEX = 0x8933;
     private static final int IFNAMSIZ = 16;
+    private static final int IFHWADDRLEN = 6;
     private static final int IFREQ_SIZE = 40;
 
     private static final Path SETTINGS = Path.of("/proc/sys/net/ipv4/conf");
@@ -147,6 +151,25 @@ public final class Rtnetlink implements AutoCloseable {
         return ioctl(SIOCGIFNAME, request)
                 ? Optional.of(Structs.text(request.array()))
                 : Optional.empty();
+    }
+
+    /**
+     * Looks at one interface without waiting for the lock of rtnetlink. The result has no permanent
+     * MAC, and its MAC is right for Ethernet only.
+     */
+    public Link link(int index) throws ErrnoException {
+        ByteBuffer request = Structs.allocate(IFREQ_SIZE).putInt(IFNAMSIZ, index);
+        boolean found = ioctl(SIOCGIFNAME, request) && ioctl(SIOCGIFFLAGS, request);
+        int flags = request.getChar(IFNAMSIZ);
+        if (!found || !ioctl(SIOCGIFHWADDR, request)) {
+            throw new ErrnoException("interface", ErrnoException.ENODEV);
+        }
+        int macOffset = IFNAMSIZ + Short.BYTES;
+        String mac =
+                HexFormat.ofDelimiter(":")
+                        .formatHex(request.array(), macOffset, macOffset + IFHWADDRLEN);
+        return new Link(
+                index, Structs.text(request.array()), request.getChar(IFNAMSIZ), flags, mac, "");
     }
 
     /** Asks without an ioctl, which would load the kernel module of an unknown name. */

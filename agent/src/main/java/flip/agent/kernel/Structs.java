@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -39,6 +40,17 @@ public final class Structs {
         return ipv6
                 ? struct.putInt(0).put(address.getAddress()).putInt(scope).array()
                 : struct.put(address.getAddress()).array();
+    }
+
+    /**
+     * Reads an address of 4 or 16 bytes. An IPv4 address that is mapped to IPv6 becomes plain IPv4.
+     */
+    public static InetAddress addressAt(byte[] bytes, int offset, int size) {
+        try {
+            return InetAddress.getByAddress(Arrays.copyOfRange(bytes, offset, offset + size));
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("an address has 4 or 16 bytes, not " + size, e);
+        }
     }
 
     /** Returns a text in UTF-8, with a zero byte at its end. */
