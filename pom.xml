@@ -33,8 +33,9 @@
     <!-- 2.42.0 is the last Error Prone that runs on JDK 17; 0.12.15 is the NullAway that goes with it. -->
     <error.prone.version>2.42.0</error.prone.version>
     <nullaway.version>0.12.15</nullaway.version>
-    <!-- One argument of javac; the profile "fast" puts a harmless one in its place. -->
-    <error.prone.argument>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
+    <!-- One argument of javac; the profile "fast" puts a harmless one in its place.
+         ByteBufferBackingArray cannot see that the buffers of kernel.Structs wrap whole arrays. -->
+    <error.prone.argument>-Xplugin:ErrorProne -Xep:ByteBufferBackingArray:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
     <surefire.forkedProcessTimeoutInSeconds>5400</surefire.forkedProcessTimeoutInSeconds>
 
     <!-- The JUnit tags of bin/test. The profiles "all" and "long" select the other tiers. -->

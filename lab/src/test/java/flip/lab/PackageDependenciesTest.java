@@ -48,8 +48,8 @@ class PackageDependenciesTest {
             kernel      -> config.address
             helper.io   -> kernel
             helper.net  -> kernel helper.io config.address
-            helper.driver -> kernel helper.io helper.net
-            helper      -> kernel helper.io
+            helper.driver -> kernel helper.io helper.net config.address
+            helper      -> kernel helper.io helper.driver
             driver      -> script disk api telemetry
             plugins     -> script api telemetry
             address     -> api driver script config telemetry

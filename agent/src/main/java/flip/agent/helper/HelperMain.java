@@ -1,9 +1,14 @@
 package flip.agent.helper;
 
+import flip.agent.helper.driver.AddressDriver;
+import flip.agent.helper.io.DriverLock;
+import flip.agent.helper.io.LineChannel;
+import flip.agent.helper.io.Log;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import flip.agent.os.Signals;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -31,6 +36,12 @@ public final class HelperMain {
     }
 
     private static int serve(Kernel kernel, List<String> arguments) throws IOException {
+        if (arguments.size() == 2 && arguments.get(0).equals("driver")) {
+            Log log = Log.toStandardError(kernel, "ip_driver");
+            LineChannel agent = new LineChannel(kernel, log, 0, 1);
+            DriverLock lock = DriverLock.open(kernel, Path.of(arguments.get(1)));
+            return lock.acquire(agent) ? new AddressDriver(kernel, log, agent, lock).run() : 1;
+        }
         throw new IOException("usage: flip helper driver LOCK_FILE | watch | jobs LOCK_FILE");
     }
 }

@@ -13,6 +13,9 @@ import java.util.Optional;
  * @param permanentMac the hardware address from the factory, likewise
  */
 public record Link(int index, String name, int type, int flags, String mac, String permanentMac) {
+    /** The index of lo in every namespace (net/flow.h). */
+    public static final int LOOPBACK_IFINDEX = 1;
+
     static final int IFINFOMSG_SIZE = 16;
     static final int IFLA_ADDRESS = 1;
     static final int IFLA_IFNAME = 3;

@@ -1,0 +1,332 @@
+package flip.agent.helper.driver;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
+import flip.agent.helper.io.DriverLock;
+import flip.agent.helper.io.LineChannel;
+import flip.agent.helper.io.Log;
+import flip.agent.helper.net.VirtualAddress;
+import flip.agent.kernel.AddressKey;
+import flip.agent.kernel.ErrnoException;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.NetlinkSocket;
+import flip.agent.kernel.Rtnetlink;
+import flip.agent.os.PercentEncoding;
+import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The main loop of {@code ip_driver}, which speaks the protocol of docs/reference/driver.md.
+ *
+ * <p>One thread carries out requests and ends leases, so a release never races with an {@code
+ * alive}. However the loop ends, everything is released. The last will is sent only while nothing
+ * is held, and nothing is acquired after it (R17).
+ */
+public final class AddressDriver {
+    /** A longer lease must be a mistake. */
+    private static final Duration MAX_LEASE = Duration.ofDays(1);
+
+    /**
+     * A living agent answers {@code released} within this time. Otherwise its last will is sent.
+     */
+    private static final Duration SILENCE_TIMEOUT = Duration.ofMillis(40);
+
+    private static final Duration AUDIT_PERIOD = Duration.ofMinutes(1);
+
+    /** From a notification to the audit. More notifications may follow. */
+    private static final Duration AUDIT_DELAY = Duration.ofMillis(50);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final int MAX_FINAL_ATTEMPTS = 3;
+    private static final Duration FINAL_RETRY_DELAY = Duration.ofMillis(100);
+    private static final int MAX_QUOTE_LENGTH = 80;
+
+    private final Kernel kernel;
+    private final Log log;
+    private final LineChannel agent;
+    private final Holdings holdings;
+    private final LastWill will;
+
+    /**
+     * Systems whose lease has ended and whose release has failed, with the time of the next try.
+     */
+    private final Map<String, Moment> unreleased = new HashMap<>();
+
+    private Moment willDue = Moment.FOREVER;
+    private Moment auditDue;
+
+    /** Makes a driver for a caller that has acquired the lock. */
+    public AddressDriver(Kernel kernel, Log log, LineChannel agent, DriverLock lock)
+            throws IOException {
+        this.kernel = kernel;
+        this.log = log;
+        this.agent = agent;
+        holdings = new Holdings(kernel, log, lock);
+        will = new LastWill(kernel, log);
+        auditDue = kernel.now().plus(AUDIT_PERIOD);
+    }
+
+    /**
+     * Runs until the agent is gone or silent. Returns the exit code: 0 if everything is released.
+     *
+     * @throws IOException if the driver cannot start
+     */
+    public int run() throws IOException {
+        try (holdings;
+                NetlinkSocket changes = Rtnetlink.subscribe(kernel)) {
+            Optional<String> noLeases = holdings.prepare();
+            noLeases.ifPresent(why -> log.warn("no kernel leases on this host: " + why));
+            agent.send(
+                    "hello 1 will",
+                    noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
+            try {
+                serve(changes);
+            } catch (IOException | RuntimeException | Error e) {
+                log.warn(
+                        "the driver has failed, and releases everything: "
+                                + Throwables.getStackTraceAsString(e));
+            }
+            if (!releaseAll()) {
+                return 1;
+            }
+            will.send();
+            return 0;
+        }
+    }
+
+    private void serve(NetlinkSocket changes) throws IOException {
+        while (true) {
+            boolean notified = !agent.await(nextDue(), List.of(changes.fd())).isEmpty();
+            Moment heard =
+                    kernel.now(); // Before the reading: a pause of this process is no silence of
+            // the agent.
+            List<String> lines = agent.receive();
+            for (List<Command> batch : Command.batches(lines)) {
+                execute(batch);
+            }
+            if (agent.isClosed()) {
+                return;
+            }
+            endLeases();
+            if (!will.isPresent() || !holdings.held().isEmpty()) {
+                willDue = Moment.FOREVER;
+            } else if (!willDue.isAfter(heard)) {
+                return;
+            }
+            if (notified && holdings.needsAudit(changes.notifications())) {
+                auditDue = Moment.earlier(auditDue, heard.plus(AUDIT_DELAY));
+            }
+            if (!auditDue.isAfter(heard)) {
+                audit();
+            }
+            holdings.announcements().runDue(kernel.now());
+        }
+    }
+
+    private Moment nextDue() {
+        Moment due =
+                Moment.earlier(
+                        willDue, Moment.earlier(auditDue, holdings.announcements().nextDue()));
+        for (String system : holdings.held().systems()) {
+            due = Moment.earlier(due, releaseDue(system));
+        }
+        return due;
+    }
+
+    private Moment releaseDue(String system) {
+        return unreleased.getOrDefault(system, holdings.leaseEnd(system));
+    }
+
+    /** Carries out commands of one verb, and answers each. */
+    private void execute(List<Command> batch) {
+        Command.Verb verb = batch.get(0).verb();
+        switch (verb) {
+            case ALIVE, DOWN -> change(verb, batch);
+            case RENEW -> renew(batch);
+            case CLOCK ->
+                    batch.forEach(
+                            it ->
+                                    reply(
+                                            it,
+                                            new Reply(
+                                                    Reply.Status.OK,
+                                                    BigDecimal.valueOf(
+                                                                    kernel.now().nanos() / 1000, 3)
+                                                            .toPlainString())));
+            case WILL -> batch.forEach(it -> reply(it, will.replace(it.arguments())));
+            case NOWILL -> batch.forEach(it -> reply(it, will.revoke()));
+            case UNKNOWN -> batch.forEach(this::refuse);
+        }
+        agent.flush();
+        holdings.finish();
+        if (verb
+                == Command.Verb
+                        .DOWN) { // The agent's core lives. On a busy host, its nowill may take
+            // longer than the timeout.
+            willDue = Moment.FOREVER;
+        } else if (verb != Command.Verb.CLOCK
+                && willDue.isBefore(
+                        Moment.FOREVER)) { // An agent whose core hangs still asks for the clock.
+            willDue = kernel.now().plus(SILENCE_TIMEOUT);
+        }
+    }
+
+    private void reply(Command command, Reply reply) {
+        agent.send(command.id(), reply.toString());
+    }
+
+    private void refuse(Command unknown) {
+        if (unknown.id().isEmpty()) {
+            agent.send("refused", Ascii.truncate(unknown.arguments(), MAX_QUOTE_LENGTH, ""));
+        } else {
+            reply(unknown, Reply.failed("no such request"));
+        }
+    }
+
+    private void change(Command.Verb verb, List<Command> batch) {
+        List<Request> requests = new ArrayList<>();
+        List<Optional<Reply>> refusals = new ArrayList<>();
+        for (Command command : batch) {
+            Optional<Request> request = Request.parse(command.arguments());
+            if (request.isEmpty()) {
+                refusals.add(Optional.of(Reply.failed("SYSTEM DATUM CONFIG_JSON is missing")));
+            } else if (verb == Command.Verb.ALIVE
+                    && unreleased.containsKey(request.get().system())) {
+                refusals.add(Optional.of(Reply.failed(command.system() + " is not yet released")));
+            } else {
+                refusals.add(Optional.empty());
+                requests.add(request.get());
+            }
+        }
+        Iterator<Reply> replies = apply(verb, requests).iterator();
+        // A down may have released the last address that was stuck.
+        reportReleased(List.copyOf(unreleased.keySet()));
+        for (int at = 0; at < batch.size(); at++) {
+            reply(batch.get(at), refusals.get(at).orElseGet(replies::next));
+        }
+    }
+
+    private List<Reply> apply(Command.Verb verb, List<Request> requests) {
+        try {
+            return verb == Command.Verb.ALIVE
+                    ? holdings.acquire(requests)
+                    : holdings.release(requests);
+        } catch (RuntimeException e) {
+            return Collections.nCopies(requests.size(), Reply.failed(e));
+        }
+    }
+
+    private void renew(List<Command> batch) {
+        Moment now = kernel.now();
+        Map<String, Moment> ends = new LinkedHashMap<>();
+        for (Command command : batch) {
+            Moment until = command.until();
+            if (!until.isAfter(now)) {
+                refuseRenewal(
+                        command.system(), "too late by " + now.since(until).toMillis() + " ms");
+            } else if (until.isAfter(now.plus(MAX_LEASE))) {
+                refuseRenewal(command.system(), "longer than a day");
+            } else {
+                ends.put(command.system(), until);
+            }
+        }
+        if (ends.isEmpty()) {
+            return;
+        }
+        for (Map.Entry<String, PacketFilter.Refusal> each : holdings.renew(ends).entrySet()) {
+            if (ends.containsKey(each.getKey())) {
+                refuseRenewal(each.getKey(), each.getValue().reason());
+            }
+        }
+    }
+
+    private void refuseRenewal(String system, String reason) {
+        holdings.requireLease(system);
+        agent.send("refused renew", PercentEncoding.encode(system), reason);
+    }
+
+    /**
+     * Releases the systems whose leases have ended. They go together: one after the other, they
+     * would outlast the guard.
+     */
+    private void endLeases() {
+        Moment now = kernel.now();
+        List<String> systems = new ArrayList<>();
+        List<VirtualAddress> leaving = new ArrayList<>();
+        for (String system : holdings.held().systems()) {
+            if (!releaseDue(system).isAfter(now)) {
+                systems.add(system);
+                leaving.addAll(holdings.held().of(system));
+            }
+        }
+        if (systems.isEmpty()) {
+            return;
+        }
+        Map<AddressKey, String> failures = holdings.remove(leaving);
+        for (VirtualAddress address : leaving) {
+            String failure = failures.get(address.key());
+            if (failure != null) {
+                unreleased.put(address.system(), now.plus(RETRY_DELAY));
+                agent.send("unreleased", name(address), failure);
+            }
+        }
+        reportReleased(systems);
+        agent.flush();
+        willDue = kernel.now().plus(SILENCE_TIMEOUT);
+        holdings.finish();
+    }
+
+    /** Reports those of these systems of which nothing is held any more. */
+    private void reportReleased(List<String> systems) {
+        for (String system : systems) {
+            if (holdings.held().of(system).isEmpty()) {
+                unreleased.remove(system);
+                agent.send("released", PercentEncoding.encode(system));
+            }
+        }
+    }
+
+    private void audit() {
+        auditDue = kernel.now().plus(AUDIT_PERIOD);
+        if (holdings.held().isEmpty()) {
+            return;
+        }
+        try {
+            for (VirtualAddress address : holdings.audit()) {
+                agent.send("lost", name(address));
+            }
+        } catch (IOException e) {
+            log.warn(Reply.reason(e));
+            auditDue = kernel.now().plus(RETRY_DELAY);
+        }
+    }
+
+    /** Returns whether nothing is held any more. */
+    private boolean releaseAll() throws ErrnoException {
+        Map<AddressKey, String> failures = holdings.remove(holdings.held().all());
+        for (int attempt = 1; attempt < MAX_FINAL_ATTEMPTS && !failures.isEmpty(); attempt++) {
+            kernel.sleep(FINAL_RETRY_DELAY);
+            failures = holdings.remove(holdings.held().all());
+        }
+        for (String reason : failures.values()) {
+            log.warn(reason);
+        }
+        return holdings.held().isEmpty();
+    }
+
+    private static String name(VirtualAddress address) {
+        return PercentEncoding.encode(address.system())
+                + " "
+                + PercentEncoding.encode(address.datum());
+    }
+}
