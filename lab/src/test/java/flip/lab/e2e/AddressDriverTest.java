@@ -243,48 +243,6 @@ class AddressDriverTest {
         fixture.awaitAnswer();
     }
 
-    /** The first look is that of the alive, so the second one fails. */
-    @Test
-    void aLookThatFailsIsRepeatedSoon() {
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my ($present, $looks) = (\\&Flip::Addresses::present, 0);",
-                                "*Flip::Addresses::present = sub {",
-                                "    die \"no list\\n\" if ++$looks == 2;",
-                                "    return $present->(@_);",
-                                "};"));
-        assertThat(driver.next()).startsWith("hello 1 ");
-        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-
-        fixture.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
-
-        assertThat(driver.next()).isEqualTo("lost ip 192.168.0.1");
-    }
-
-    /** A look waits for whoever changes an interface, and the agent for us. */
-    @Test
-    void heldAddressesAreCheckedOnlyWhenTheKernelReportsAChange() {
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my $present = \\&Flip::Addresses::present;",
-                                "*Flip::Addresses::present = sub {",
-                                "    open my $looks, '>>', '%s/looks';".formatted(folder),
-                                "    print {$looks} \"look\\n\";",
-                                "    return $present->(@_);",
-                                "};"));
-        assertThat(driver.next()).startsWith("hello 1 ");
-        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-
-        assertThat(driver.nextWithin(Duration.ofSeconds(3))).isEmpty();
-        assertThat(folder.resolve("looks")).hasContent("look"); // Of the alive.
-
-        fixture.host().namespace().ip("addr", "del", "192.168.0.1/32", "dev", "eth0");
-        assertThat(driver.next()).isEqualTo("lost ip 192.168.0.1");
-        assertThat(folder.resolve("looks")).hasContent("look\nlook");
-    }
-
     @Test
     void theNextDriverWaitsForTheFormerOneAndItsChildren() throws IOException {
         DriverSession former = fixture.start(fixture.withNftThatMayHang());

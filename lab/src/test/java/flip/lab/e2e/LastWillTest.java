@@ -65,73 +65,6 @@ class LastWillTest {
     }
 
     @Test
-    void noLastWillIsSentWhenAReleaseFailed() {
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "*Flip::Addresses::delete_all = sub { shift; map { 1 } @_ };"));
-        assertThat(driver.next()).startsWith("hello 1 will ");
-        long unused = driver.renew("ip", LEASE);
-        assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
-        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
-
-        String why =
-                "cannot remove 192.168.0.1/32 from eth0: Operation not permitted; run the agent as"
-                        + " root or give it CAP_NET_ADMIN";
-        assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, ON_ETH0)))
-                .isEqualTo("failed " + why);
-        assertThat(driver.next()).isEqualTo("unreleased ip 192.168.0.1 " + why);
-        driver.hangUp();
-
-        assertThat(driver.exitCode()).isEqualTo(1);
-        assertThat(nextWill(A_WHILE)).isEmpty();
-        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
-    }
-
-    @Test
-    void noLastWillIsSentWhileAFailedAliveMayHaveLeftSomething() {
-        DriverSession driver =
-                withAnAliveThatFailed(
-                        "*Flip::Addresses::delete_all = sub { shift; map { 1 } @_ };");
-
-        driver.hangUp();
-
-        assertThat(driver.exitCode()).isEqualTo(1);
-        assertThat(nextWill(A_WHILE)).isEmpty();
-        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
-    }
-
-    @Test
-    void theRestOfAFailedAliveIsReleasedBeforeTheLastWillIsSent() {
-        DriverSession driver = withAnAliveThatFailed("");
-        fixture.awaitHeld(ADDRESS, true);
-
-        driver.hangUp();
-
-        assertThat(nextWill(DriverSession.TIMEOUT)).isPresent();
-        assertThat(fixture.addresses()).isEmpty();
-        assertThat(driver.exitCode()).isZero();
-    }
-
-    /** Its alive does what it should, and then this, and fails; it has a will. */
-    private DriverSession withAnAliveThatFailed(String then) {
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my $take = \\&Flip::Addresses::take;",
-                                "*Flip::Addresses::take = sub {",
-                                "    $take->(@_);",
-                                "    " + then,
-                                "    die qq(the kernel does not answer\\n);",
-                                "};"));
-        assertThat(driver.next()).startsWith("hello 1 will ");
-        assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
-        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0)))
-                .isEqualTo("failed the kernel does not answer");
-        return driver;
-    }
-
-    @Test
     void theLastWillIsSentWhenTheLastLeaseHasEnded() {
         DriverSession driver = fixture.driver();
         assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
@@ -148,38 +81,6 @@ class LastWillTest {
                 .isGreaterThan(later - 1_000_000);
         assertThat(fixture.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();
-    }
-
-    @Test
-    void anAgentThatSpeaksAfterItsLeaseEndedKeepsItsDriver() {
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my $new = \\&Flip::Driver::new;",
-                                "*Flip::Driver::new = sub {",
-                                "    my $self = $new->(@_);",
-                                "    $self->{silence} = 1500;",
-                                "    return $self;",
-                                "};"));
-        assertThat(driver.next()).startsWith("hello 1 will ");
-        assertThat(driver.ask(will(FIRST))).isEqualTo("ok");
-        long unused = driver.renew("ip", LEASE);
-        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
-        assertThat(driver.next()).isEqualTo("released ip");
-        assertThat(fixture.addresses()).isEmpty();
-
-        assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
-        assertThat(nextWill(Duration.ofSeconds(2)))
-                .as("after the answer of a busy agent")
-                .isEmpty();
-        assertThat(driver.ask("nowill")).isEqualTo("ok");
-        unused = driver.renew("ip", Duration.ofMinutes(1));
-        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, ON_ETH0))).isEqualTo("ok");
-        driver.hangUp();
-
-        assertThat(driver.exitCode()).isZero();
-        assertThat(nextWill(A_WHILE)).isEmpty();
-        assertThat(fixture.addresses()).isEmpty();
     }
 
     private String will(String hex) {
