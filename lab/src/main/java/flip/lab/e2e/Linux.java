@@ -41,6 +41,10 @@ final class Linux {
 
     static native int bind(int descriptor, Pointer address, int length) throws LastErrorException;
 
+    static native int bind(int descriptor, byte[] address, int length) throws LastErrorException;
+
+    static native int connect(int descriptor, byte[] address, int length) throws LastErrorException;
+
     static native int setsockopt(
             int descriptor, int level, int option, Pointer value, int valueLength)
             throws LastErrorException;
@@ -49,6 +53,12 @@ final class Linux {
             throws LastErrorException;
 
     static native NativeLong send(int descriptor, Pointer bytes, NativeLong length, int flags)
+            throws LastErrorException;
+
+    static native NativeLong send(int descriptor, byte[] bytes, NativeLong length, int flags)
+            throws LastErrorException;
+
+    static native NativeLong recv(int descriptor, byte[] bytes, NativeLong length, int flags)
             throws LastErrorException;
 
     static native int if_nametoindex(String name) throws LastErrorException;

@@ -3,7 +3,7 @@ package flip.lab.faults;
 import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Host;
-import flip.lab.e2e.Repository;
+import flip.lab.e2e.JavaCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ final class AttackScenarios {
     }
 
     private static Daemon flood(Testbed testbed, int rate, List<String> senders) {
-        Daemon recorder = start(testbed, testbed.owner(), "record", ClusterFile.PORT);
+        Daemon recorder = start(testbed, testbed.owner(), "record");
         awaitEnd(recorder);
         return start(
                 testbed,
@@ -73,9 +73,8 @@ final class AttackScenarios {
                 "flood",
                 SECONDS,
                 testbed.owner().ip(),
-                ClusterFile.PORT,
                 rate,
-                recorder.lines().get(0),
+                recorder.lines(Pattern.compile("^[0-9a-f]+$")).get(0),
                 senders.get(0),
                 senders.get(1));
     }
@@ -89,7 +88,6 @@ final class AttackScenarios {
                         "idle",
                         IDLE_SECONDS,
                         testbed.owner().ip(),
-                        ClusterFile.PORT,
                         from.get(0),
                         from.get(1));
         if (attacker.awaitLine(Pattern.compile("connected"), TIMEOUT)) {
@@ -130,17 +128,9 @@ final class AttackScenarios {
     private static Daemon start(Testbed testbed, Host on, Object... arguments) {
         // Each session has a priority of its own, where the kernel groups by sessions.
         String humbly =
-                "[ ! -w /proc/self/autogroup ] || echo 5 >/proc/self/autogroup; exec nice -n 5 perl \"$0\" \"$@\"";
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "sh",
-                                "-c",
-                                humbly,
-                                Repository.root()
-                                        .resolve("lab/src/main/perl/attack.pl")
-                                        .toString()));
-        List.of(arguments).forEach(each -> command.add(each.toString()));
+                "[ ! -w /proc/self/autogroup ] || echo 5 >/proc/self/autogroup; exec nice -n 5 \"$0\" \"$@\"";
+        List<String> command = new ArrayList<>(List.of("sh", "-c", humbly));
+        command.addAll(JavaCommand.of(Attacker.class, arguments));
         return Daemon.start(
                 on, command, Map.of(), testbed.flip().agents().folder().resolve("attack.log"));
     }

@@ -2,9 +2,13 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.net.InetAddresses;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -13,19 +17,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("A flood needs a processor to reach its rate.")
 class ClaimFloodTest {
     private static final int ADDRESSES = 500;
-
-    /** Sends 12,000 claims in three seconds, or a little more. */
-    private static final String FLOOD =
-            """
-            my $announcer = Flip::Announcer->new('eth0');
-            $announcer->prepare(0);
-            for my $count (0 .. 11_999) {
-                my $address = pack 'C C n', 10, 8, $count % $ARGV[0];
-                $announcer->{mac} = pack 'C x N', 2, $count;
-                $announcer->frame(1, $address, pack('x6'), $address);
-                select undef, undef, undef, 0.01 if $count % 40 == 0;
-            }
-            """;
 
     @Test
     void theAgentHearsOfAThousandClaimsASecondAtMost() {
@@ -44,10 +35,7 @@ class ClaimFloodTest {
             assertThat(List.of(watch.next(), watch.next())).containsExactly("hello 1", "echo");
 
             long begun = System.nanoTime();
-            String library = "-I" + Repository.root().resolve("scripts/lib");
-            lab.host("other")
-                    .namespace()
-                    .run("perl", library, "-MFlip::Announcer", "-e", FLOOD, "" + ADDRESSES);
+            flood(new RivalHost(lab.host("other")));
             long told = 0;
             while (watch.nextWithin(Duration.ofMillis(700)).isPresent()) {
                 told++;
@@ -55,6 +43,20 @@ class ClaimFloodTest {
 
             long seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1;
             assertThat(told).isBetween(1000L, 1000 * seconds);
+        }
+    }
+
+    /** Sends 12,000 claims in three seconds, or a little more. */
+    private static void flood(RivalHost rival) {
+        int first = 10 << 24 | 8 << 16;
+        try (NativeSocket cable = rival.cable()) {
+            for (int count = 0; count < 12_000; count++) {
+                InetAddress address = InetAddresses.fromInteger(first + count % ADDRESSES);
+                cable.send(RivalHost.claim(address, "0200" + HexFormat.of().toHexDigits(count)));
+                if (count % 40 == 0) {
+                    LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+                }
+            }
         }
     }
 }

@@ -4,6 +4,9 @@ import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,19 +16,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @NeedsNamespaces
 @Isolated("A flood needs a processor to reach its rate.")
 class FloodTest {
-    /**
-     * Sends 20,000 datagrams with a wrong checksum, one by one. They are long enough that the
-     * kernel finds the error only when the agent reads.
-     */
-    private static final String DAMAGED =
-            """
-            my ($host, $port) = @ARGV;
-            socket my $raw, AF_INET, SOCK_RAW, 17 or die "socket: $!";
-            for (1 .. 20_000) {
-                send $raw, pack('n4 x200', 999, $port, 208, 1), 0, sockaddr_in(0, inet_aton $host) or die "send: $!";
-                select undef, undef, undef, 0.00001;
-            }
-            """;
 
     @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
@@ -34,13 +24,14 @@ class FloodTest {
         fixture.allUp(Timings.TOLERANT);
         Netns stranger = fixture.lab().hosts().client().namespace();
 
-        stranger.run(
-                "perl",
-                "-MSocket",
-                "-e",
-                DAMAGED,
-                fixture.host("flip1").ip(),
-                "" + ClusterFile.PORT);
+        // So long that the kernel finds the wrong checksum only when the agent reads.
+        short length = 208;
+        ByteBuffer damaged = ByteBuffer.allocate(length);
+        damaged.asShortBuffer().put(new short[] {999, ClusterFile.PORT, length, 1});
+        try (NativeSocket socket = stranger.call(NativeSocket::rawUdp)) {
+            socket.connect(fixture.host("flip1").ip(), 0);
+            repeat(20_000, Duration.ofNanos(10_000), () -> socket.send(damaged.array()));
+        }
 
         Pattern paused = Pattern.compile("not read to the end: too many damaged packets");
         assertThat(fixture.agents().agent("flip1").awaitLine(paused, TIMEOUT)).isTrue();
@@ -53,15 +44,18 @@ class FloodTest {
         Daemon agent = fixture.agents().start("flip");
         fixture.awaitLogLine(Pattern.compile("ready;"), "flip");
 
-        Command.run(
-                "perl",
-                "-e",
-                "kill(HUP => $ARGV[0]), select undef, undef, undef, 0.0003 for 1 .. 5000",
-                String.valueOf(agent.pid()));
+        repeat(5000, Duration.ofNanos(300_000), () -> agent.signal(Daemon.HANG_UP));
         agent.signal(Daemon.TERM);
         assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
         assertThat(agent.exitCode()).isZero();
 
         assertThat(agent.lines(Pattern.compile("has no change")).size()).isBetween(1, 250);
+    }
+
+    private static void repeat(int times, Duration pause, Runnable action) {
+        for (int each = 0; each < times; each++) {
+            action.run();
+            LockSupport.parkNanos(pause.toNanos());
+        }
     }
 }

@@ -5,6 +5,11 @@ import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,14 +24,6 @@ class NatTest {
             "add table inet nat { chain in { type nat hook prerouting priority -100;"
                     + " fib daddr type local udp dport 80 dnat ip6 to [fd00:8::1]:81;"
                     + " fib daddr type local udp dport 80 redirect to :81; }; }";
-
-    /** Always the same connection. Nothing listens, so the answer is an error of ICMP. */
-    private static final String ASK =
-            """
-            $s = IO::Socket::IP->new(Proto => 'udp', LocalPort => 4000, PeerHost => shift, PeerPort => 80) or die $@;
-            $s->send('?'); vec($ready, fileno $s, 1) = 1;
-            print select($ready, undef, undef, 0.4) ? 'answered' : 'silent';
-            """;
 
     @AutoClose private final DriverFixture fixture = new DriverFixture();
     private final Netns host = fixture.host().namespace();
@@ -62,7 +59,21 @@ class NatTest {
         await().atMost(Duration.ofSeconds(10)).until(() -> !isAnswered(address));
     }
 
+    /** Always the same connection. Nothing listens, so the answer is an error of ICMP. */
     private boolean isAnswered(String address) {
-        return client.run("perl", "-MIO::Socket::IP", "-e", ASK, address).contains("answered");
+        return client.call(
+                () -> {
+                    try (DatagramSocket socket = new DatagramSocket(4000)) {
+                        socket.connect(new InetSocketAddress(address, 80));
+                        socket.setSoTimeout(400);
+                        socket.send(new DatagramPacket(new byte[1], 1));
+                        socket.receive(new DatagramPacket(new byte[1], 1));
+                        return true;
+                    } catch (PortUnreachableException e) {
+                        return true;
+                    } catch (SocketTimeoutException e) {
+                        return false;
+                    }
+                });
     }
 }

@@ -5,6 +5,11 @@ import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,13 +26,6 @@ class OtherInterfaceTest {
     private static final String ON_SIDE = GUARDED.replace(Host.INTERFACE, SIDE);
     private static final Duration LEASE = Duration.ofMillis(800);
     private static final Duration LONG = Duration.ofMinutes(1);
-
-    /** Nothing listens there, so the answer is a reset. */
-    private static final String CONNECT =
-            """
-            IO::Socket::IP->new(PeerHost => shift, PeerPort => 9, LocalHost => shift || undef, Timeout => 0.4);
-            print $!{ECONNREFUSED} ? 'answered' : 'silent';
-            """;
 
     @AutoClose private final DriverFixture fixture = new DriverFixture();
     private final Netns host = fixture.host().namespace();
@@ -139,8 +137,19 @@ class OtherInterfaceTest {
         return isAnswered(asker, address, "");
     }
 
+    /** Nothing listens at that port, so the answer is a reset. */
     private static boolean isAnswered(Netns asker, String address, String source) {
-        return asker.run("perl", "-MIO::Socket::IP", "-e", CONNECT, address, source)
-                .contains("answered");
+        return asker.call(
+                () -> {
+                    try (Socket socket = new Socket()) {
+                        if (!source.isEmpty()) {
+                            socket.bind(new InetSocketAddress(source, 0));
+                        }
+                        socket.connect(new InetSocketAddress(address, 9), 400);
+                        return true;
+                    } catch (SocketException | SocketTimeoutException e) {
+                        return e instanceof ConnectException;
+                    }
+                });
     }
 }

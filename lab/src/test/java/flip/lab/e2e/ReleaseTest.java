@@ -1,11 +1,13 @@
 package flip.lab.e2e;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,24 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ReleaseTest {
     private static final String ON_V0 = "{\"interface\":\"v0\"}";
-
-    private static final String SERVER =
-            """
-            use IO::Socket::IP;
-            my $all = IO::Socket::IP->new(LocalHost => $ARGV[0], LocalPort => 7000, Listen => 1, ReuseAddr => 1)
-                or die "listen: $@";
-            open my $ready, '>', $ARGV[1]; close $ready;
-            my $one = $all->accept; sysread $one, my $word, 1;
-            """;
-
-    private static final String CLIENT =
-            """
-            use IO::Socket::IP;
-            my $one = IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => 7000) or die "connect: $@";
-            open my $ready, '>', $ARGV[1]; close $ready;
-            my $got = sysread $one, my $word, 1;
-            print defined $got ? "end" : "$!";
-            """;
 
     private final Path folder;
     private final TwoHosts hosts;
@@ -59,17 +43,17 @@ class ReleaseTest {
     @ValueSource(strings = {"10.0.0.9", "2001:db8::9"})
     void aClientIsResetAtOnce(String address) throws IOException {
         hosts.up(address, ON_V0);
-        Process server = perl(hosts.host, SERVER, address, "listening");
-        await().atMost(10, SECONDS).until(() -> Files.exists(folder.resolve("listening")));
-        Process client = perl(hosts.neighbour, CLIENT, address, "connected");
-        await().atMost(10, SECONDS).until(() -> Files.exists(folder.resolve("connected")));
+        try (ServerSocket server = new Netns(hosts.host).call(() -> new ServerSocket(7000));
+                Socket client = new Netns(hosts.neighbour).call(() -> new Socket(address, 7000));
+                Socket accepted = server.accept()) {
+            client.setSoTimeout(5000);
+            accepted.getOutputStream().write(1);
+            assertThat(client.getInputStream().read()).isEqualTo(1);
 
-        assertThat(hosts.down(address, ON_V0).output()).isEmpty();
+            assertThat(hosts.down(address, ON_V0).output()).isEmpty();
 
-        await().atMost(5, SECONDS).until(() -> !client.isAlive());
-        assertThat(new String(client.getInputStream().readAllBytes(), UTF_8))
-                .isEqualTo("Connection reset by peer");
-        server.destroyForcibly();
+            assertThatThrownBy(() -> client.getInputStream().read()).hasMessage("Connection reset");
+        }
     }
 
     /** The kernel may skip an address in a long list, while other addresses are removed. */
@@ -252,23 +236,5 @@ class ReleaseTest {
         return hosts.in(
                 Map.of("PATH", folder.toString()),
                 List.of(TwoHosts.script("ip_down.sh").toString(), datum, config));
-    }
-
-    private Process perl(String where, String program, String address, String ready)
-            throws IOException {
-        Path file = Files.writeString(folder.resolve(ready + ".pl"), program);
-        return new ProcessBuilder(
-                        "ip",
-                        "netns",
-                        "exec",
-                        where,
-                        "timeout",
-                        "30",
-                        "perl",
-                        file.toString(),
-                        address,
-                        folder.resolve(ready).toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
     }
 }

@@ -1,35 +1,13 @@
 package flip.lab.e2e;
 
+import java.math.BigInteger;
+import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.HexFormat;
 
 /** A host that says that it has an address which is another's. */
 record RivalHost(Host host) {
-    /** Needs no address to be there. */
-    private static final String CLAIM =
-            """
-            my ($hex, $mac) = @ARGV;
-            my $announcer = Flip::Announcer->new('eth0');
-            my $bytes = pack 'H*', $hex;
-            my $every = pack 'H*', length $bytes == 4 ? 'ffffffffffff' : '333300000001';
-            $mac = defined $mac ? pack 'H*', $mac =~ tr/://dr : unpack 'x2 a6', $announcer->asked(0x8927);
-            $announcer->{mac} = $mac;
-            $announcer->prepare(0);
-            if (length $bytes == 4) {
-                $announcer->frame(1, $bytes, pack("x6"), $bytes);
-            } else {
-                my $body = pack 'C C n N a16 C C a6', 136, 0, 0, 0x20000000, $bytes, 2, 1, $mac;
-                my $all = pack 'n8', 0xff02, 0, 0, 0, 0, 0, 0, 1;
-                my $sum = 0;
-                $sum += $_ for unpack 'n*', $bytes . $all . pack('N N', length $body, 58) . $body;
-                $sum = ($sum & 0xffff) + ($sum >> 16) while $sum >> 16;
-                substr $body, 2, 2, pack 'n', ~$sum & 0xffff;
-                my $packet = pack('N n C C', 0x60000000, length $body, 58, 255) . $bytes . $all . $body;
-                my $frame = $every . $mac . pack('n', 0x86dd) . $packet;
-                my $where = pack 'S n i S C C a8', 17, 0x86dd, $announcer->{index}, 0, 0, 6, $every;
-                socket my $frames, 17, 3, 0 or die "socket: $!";
-                defined send($frames, $frame, 0, $where) or die "send: $!";
-            }
-            """;
+    private static final String ALL_NODES = "ff020000000000000000000000000001";
 
     String hardware() {
         return hardware(host);
@@ -46,19 +24,46 @@ record RivalHost(Host host) {
 
     /** Tells everybody, once, that the address is at that hardware address. */
     void claims(InetAddress address, String hardware) {
-        StringBuilder hex = new StringBuilder();
-        for (byte each : address.getAddress()) {
-            hex.append("%02x".formatted(each));
+        try (NativeSocket cable = cable()) {
+            cable.send(claim(address, hardware));
         }
-        host.namespace()
-                .run(
-                        "perl",
-                        "-w",
-                        "-I" + Repository.root().resolve("scripts/lib"),
-                        "-MFlip::Announcer",
-                        "-e",
-                        CLAIM,
-                        hex.toString(),
-                        hardware);
+    }
+
+    /** Opens a socket that sends frames from this host. */
+    NativeSocket cable() {
+        return host.namespace().call(() -> NativeSocket.ethernet(Host.INTERFACE));
+    }
+
+    /** Frame that says that the address is at that hardware address. */
+    static byte[] claim(InetAddress address, String hardware) {
+        String ip = HexFormat.of().formatHex(address.getAddress());
+        String mac = hardware.replace(":", "");
+        return HexFormat.of()
+                .parseHex(
+                        address instanceof Inet4Address
+                                ? arpRequest(ip, mac)
+                                : advertisement(ip, mac));
+    }
+
+    /** Gratuitous request of RFC 5227, in hex. */
+    private static String arpRequest(String ip, String mac) {
+        String ethernet = "ffffffffffff" + mac + "0806";
+        return ethernet + "0001080006040001" + mac + ip + "000000000000" + ip;
+    }
+
+    /** Neighbour advertisement of RFC 4861 with the flag Override, in hex. */
+    private static String advertisement(String ip, String mac) {
+        String ethernet = "333300000001" + mac + "86dd";
+        String ipv6 = "6000000000203aff" + ip + ALL_NODES;
+        String pseudoHeader = ip + ALL_NODES + "0020003a";
+        String type = "8800";
+        String body = "20000000" + ip + "0201" + mac;
+        return ethernet + ipv6 + type + checksum(pseudoHeader + type + body) + body;
+    }
+
+    /** Checksum of RFC 1071: the sum of all words in ones' complement is a remainder. */
+    private static String checksum(String hex) {
+        int sum = new BigInteger(hex, 16).mod(BigInteger.valueOf(0xffff)).intValue();
+        return HexFormat.of().toHexDigits((short) ~sum);
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -300,23 +301,14 @@ class SecurityTest {
         Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path victim = Files.writeString(shared.resolve("victim.json"), "{}");
         Path socket = shared.resolve("flip.sock");
-        String agent =
-                """
-                $s = IO::Socket::UNIX->new(Local => $ARGV[0], Listen => 1); alarm 60; $| = 1; print "ready\\n";
-                $c = $s->accept; sysread $c, $_, 999;
-                print $c qq(HTTP/1.1 200 OK\\r\\n\\r\\n{"server": "a", "file": "$ARGV[1]", "configuration": {"version": 7}});
-                """;
-        Process user =
-                new ProcessBuilder(
-                                "setpriv",
-                                "--reuid=65534",
-                                "perl",
-                                "-MIO::Socket::UNIX",
-                                "-e",
-                                agent,
-                                socket.toString(),
-                                victim.toString())
-                        .start();
+        String answer =
+                "{\"server\": \"a\", \"file\": \"%s\", \"configuration\": {\"version\": 7}}"
+                        .formatted(victim);
+        List<String> command = new ArrayList<>(List.of("setpriv", "--reuid=65534"));
+        // That user may not be allowed to enter the folder of the project.
+        command.addAll(List.of("--inh-caps=+dac_override", "--ambient-caps=+dac_override"));
+        command.addAll(JavaCommand.of(ImpostorAgent.class, socket, answer));
+        Process user = new ProcessBuilder(command).start();
         try {
             assertThat(user.inputReader().readLine()).isEqualTo("ready");
 

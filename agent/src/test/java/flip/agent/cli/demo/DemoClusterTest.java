@@ -34,22 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The demo's servers and their network, without the agents. */
 class DemoClusterTest {
-    /** Answers each request with a status that has its name, on its socket and its HTTP port. */
-    private static final String FAKE_AGENT =
-            """
-            exec perl -MIO::Socket -MIO::Select -0777 -e '
-            my ($name, $file) = (shift, <>);
-            my $listeners = IO::Select->new(
-                IO::Socket::INET->new(Listen => 5, LocalAddr => "127.0.0.1", LocalPort => $file =~ /"http":."port":([0-9]+)/),
-                IO::Socket::UNIX->new(Listen => 5, Local => $file =~ /"socket":"(.*?)"/));
-            my $status = qq({"server": "$name", "quorum": {}, "servers": {}, "systems": {}, "layers": {}});
-            while (my ($listener) = $listeners->can_read) {
-                my $client = $listener->accept;
-                local $/ = "\\r\\n\\r\\n";
-                <$client>;
-                print $client "HTTP/1.1 200 OK\\r\\nContent-Length: ", length $status, $/, $status;
-            }' "$3" "$5"
-            """;
 
     @TempDir private Path folder;
 
@@ -120,7 +104,7 @@ class DemoClusterTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void thePageStaysAtItsAddressWhileServersBreak(boolean isReal) throws Exception {
-        try (DemoCluster cluster = cluster(launcher(FAKE_AGENT), isReal)) {
+        try (DemoCluster cluster = cluster(launcher(FakeAgent.command()), isReal)) {
             for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
                 cluster.powerOn(server);
             }
