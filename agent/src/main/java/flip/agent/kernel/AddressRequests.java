@@ -20,7 +20,15 @@ public final class AddressRequests {
     private static final int IFA_RT_PRIORITY = 9;
     private static final int IFA_F_NOPREFIXROUTE = 0x200;
     private static final int IFA_CACHEINFO_SIZE = 16;
-    private static final int INFINITY_LIFE_TIME = -1;
+
+    /** The lifetime of an address that never expires. */
+    public static final int INFINITY_LIFE_TIME = -1;
+
+    /**
+     * The route to an IPv6 subnet expires with the address that was set last. With the usual
+     * metric, 256, that would also end the route that a router has advertised.
+     */
+    private static final int EXPIRING_SUBNET_METRIC = 257;
 
     /** The subnet on the link of a virtual MAC comes after the same subnet on a real interface. */
     private static final int VIRTUAL_MAC_METRIC = 65_535;
@@ -29,7 +37,11 @@ public final class AddressRequests {
 
     /** Returns the request that adds an address, or updates it. */
     public static NetlinkMessage add(
-            AddressKey key, int prefix, AddressOptions options, Optional<String> label) {
+            AddressKey key,
+            int prefix,
+            AddressOptions options,
+            Optional<String> label,
+            int validSeconds) {
         // No takeover can wait for duplicate address detection. The quorum has decided.
         int flags = key.address() instanceof Inet6Address ? InterfaceAddress.IFA_F_NODAD : 0;
         int scope = key.address().isLoopbackAddress() ? RT_SCOPE_HOST : scope(options.scope());
@@ -39,21 +51,25 @@ public final class AddressRequests {
         if (label.isPresent()) {
             request.attribute(IFA_LABEL, label.get());
         }
-        if (options.noPrefixRoute()) {
+        boolean expiringIpv6 =
+                key.address() instanceof Inet6Address && validSeconds != INFINITY_LIFE_TIME;
+        // The route of an expiring address outlasts its removal. A single address needs none.
+        if (options.noPrefixRoute() || (expiringIpv6 && prefix == 128)) {
             request.attribute(InterfaceAddress.IFA_FLAGS, flags | IFA_F_NOPREFIXROUTE);
         }
         if (options.mac().isPresent()) {
             request.attribute(IFA_RT_PRIORITY, VIRTUAL_MAC_METRIC);
+        } else if (expiringIpv6) {
+            request.attribute(IFA_RT_PRIORITY, EXPIRING_SUBNET_METRIC);
         }
-        if (!options.source()) {
-            // Never preferred: else the host's own IPv6 connections would come from this address.
-            request.attribute(
-                    IFA_CACHEINFO,
-                    Structs.allocate(IFA_CACHEINFO_SIZE)
-                            .putInt(0)
-                            .putInt(INFINITY_LIFE_TIME)
-                            .array());
-        }
+        // The host's own IPv6 connections would come from a preferred address.
+        int preferredSeconds = options.source() ? validSeconds : 0;
+        request.attribute(
+                IFA_CACHEINFO,
+                Structs.allocate(IFA_CACHEINFO_SIZE)
+                        .putInt(preferredSeconds)
+                        .putInt(validSeconds)
+                        .array());
         return request.build();
     }
 

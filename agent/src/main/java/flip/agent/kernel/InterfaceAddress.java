@@ -48,6 +48,11 @@ public record InterfaceAddress(AddressKey key, int prefix, int flags) {
         return (flags & IFA_F_DADFAILED) != 0;
     }
 
+    /** Returns whether the address never expires. */
+    public boolean isPermanent() {
+        return (flags & IFA_F_PERMANENT) != 0;
+    }
+
     /** Returns whether the kernel uses the address. */
     public boolean isUsable() {
         return (flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)) == 0;

@@ -124,6 +124,9 @@ public final class Holdings implements AutoCloseable {
     Map<String, PacketFilter.Refusal> renew(Map<String, Moment> ends) {
         leaseEnds.putAll(ends);
         Map<String, PacketFilter.Refusal> refusals = filter.renew(leaseEnds, Map.of());
+        if (filter.whyNoLeases().isEmpty()) {
+            addresses.renew(ends);
+        }
         if (!held.isEmpty()) {
             filter.clearCopies(held.keys());
         }

@@ -14,6 +14,7 @@ import flip.agent.config.address.Route;
 import flip.agent.config.address.Rule;
 import flip.agent.config.address.Subnet;
 import flip.agent.helper.io.Log;
+import flip.agent.helper.net.AddressLifetimes.Lifetime;
 import flip.agent.helper.net.AddressPlan.Assignment;
 import flip.agent.kernel.AddressKey;
 import flip.agent.kernel.AddressRequests;
@@ -23,6 +24,8 @@ import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NetlinkMessage;
 import flip.agent.kernel.RouteRequests;
 import flip.agent.kernel.Rtnetlink;
+import flip.agent.os.Threads;
+import flip.membership.protocol.Moment;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.ArrayList;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 
 /**
  * Adds and removes addresses, many at a time, with their routes, rules and virtual MACs.
@@ -47,6 +51,7 @@ public final class AddressManager implements AutoCloseable {
     private final Log log;
     private final Rtnetlink rtnetlink;
     private final VirtualMacLinks macLinks;
+    private final AddressLifetimes lifetimes;
 
     /** Added addresses that have left their subnet to a fixed address. */
     private final Set<AddressKey> withoutSubnet = new HashSet<>();
@@ -55,10 +60,23 @@ public final class AddressManager implements AutoCloseable {
     private record RouteChange(Assignment owner, String subject, NetlinkMessage request) {}
 
     public AddressManager(Kernel kernel, Log log) {
+        this(kernel, log, Threads.scheduler("flip-lifetimes"));
+    }
+
+    AddressManager(Kernel kernel, Log log, ExecutorService refresher) {
         this.kernel = kernel;
         this.log = log;
         this.rtnetlink = new Rtnetlink(kernel);
         this.macLinks = new VirtualMacLinks(kernel, rtnetlink);
+        this.lifetimes = new AddressLifetimes(kernel, log, refresher);
+    }
+
+    /**
+     * Notes the ends of kernel leases, by system. Addresses with {@code kernel_lease} that are
+     * added afterwards expire some seconds after their lease. Does not block.
+     */
+    public void renew(Map<String, Moment> leaseEnds) {
+        lifetimes.renew(leaseEnds);
     }
 
     /**
@@ -89,6 +107,7 @@ public final class AddressManager implements AutoCloseable {
      * afterwards, does not list it any more.
      */
     public Map<AddressKey, String> remove(Collection<VirtualAddress> addresses) throws IOException {
+        lifetimes.forget(addresses);
         List<InterfaceAddress> entries = new ArrayList<>();
         for (VirtualAddress address : addresses) {
             int prefix =
@@ -154,6 +173,7 @@ public final class AddressManager implements AutoCloseable {
 
     @Override
     public void close() {
+        lifetimes.close();
         rtnetlink.close();
     }
 
@@ -186,17 +206,18 @@ public final class AddressManager implements AutoCloseable {
         if (addresses.isEmpty()) {
             return List.of();
         }
-        AddressPlan plan = AddressPlan.of(addresses, rtnetlink.addresses());
+        List<InterfaceAddress> present = rtnetlink.addresses();
+        AddressPlan plan = AddressPlan.of(addresses, present);
+        lifetimes.forget(addresses);
+        List<Lifetime> planned = new ArrayList<>();
         List<NetlinkMessage> requests = new ArrayList<>();
+        Moment now = kernel.now();
         for (Assignment each : plan.add()) {
-            VirtualAddress address = each.address();
-            requests.add(
-                    AddressRequests.add(
-                            address.key(),
-                            each.prefix(),
-                            address.spec().options(),
-                            label(address)));
+            Lifetime lifetime = lifetimes.plan(each, label(each.address()), addresses.size());
+            planned.add(lifetime);
+            requests.add(lifetime.request(now));
         }
+        protectSubnets(planned, present);
         delete(plan.deleteFirst());
         int[] errors = rtnetlink.socket().request(requests);
         delete(plan.deleteLast());
@@ -205,6 +226,7 @@ public final class AddressManager implements AutoCloseable {
             Assignment each = plan.add().get(i);
             if (errors[i] == 0) {
                 added.add(each);
+                lifetimes.track(planned.get(i));
                 if (each.prefix() != each.address().spec().prefix()) {
                     withoutSubnet.add(each.address().key());
                 }
@@ -213,6 +235,31 @@ public final class AddressManager implements AutoCloseable {
             }
         }
         return added;
+    }
+
+    /** Keeps the lifetimes of addresses from harming the other addresses of their subnets. */
+    private void protectSubnets(List<Lifetime> planned, List<InterfaceAddress> present)
+            throws IOException {
+        Map<AddressKey, Lifetime> byKey = new HashMap<>();
+        Set<Integer> promoted = new HashSet<>();
+        for (Lifetime each : planned) {
+            AddressKey key = each.address().key();
+            byKey.put(key, each);
+            if (each.expires()
+                    && key.address() instanceof Inet4Address
+                    && each.assignment().prefix() < Integer.SIZE
+                    && promoted.add(key.index())) {
+                promoteSecondaries(key.index());
+            }
+        }
+        List<InterfaceAddress> obstacles = new ArrayList<>();
+        for (InterfaceAddress entry : present) {
+            Lifetime wanted = byKey.get(entry.key());
+            if (wanted != null && !wanted.canUpdate(entry)) {
+                obstacles.add(entry);
+            }
+        }
+        delete(obstacles);
     }
 
     /**
