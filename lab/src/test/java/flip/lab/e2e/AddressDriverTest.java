@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +142,20 @@ class AddressDriverTest {
         assertThat(driver.ask("alive my%20ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
     }
 
+    /** Another program may keep the packet filter locked for longer than the guard. */
+    @Test
+    void theEndOfALeaseDoesNotWaitForThePacketFilter() throws IOException {
+        DriverSession driver = fixture.start(fixture.withFault("helper.driver.LockedPacketFilter"));
+        assertThat(driver.next()).startsWith("hello 1 ");
+        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+        Files.createFile(folder.resolve("locked"));
+
+        long unused = driver.renew("ip", SHORT);
+
+        assertThat(driver.next()).isEqualTo("released ip");
+        assertThat(fixture.addresses()).isEmpty();
+    }
+
     @Test
     void aRenewalThatComesTooLateIsRefused() {
         DriverSession driver = fixture.driver();
@@ -249,6 +262,8 @@ class AddressDriverTest {
         assertThat(former.next()).startsWith("hello 1 ");
         long unused = former.renew("ip", LONG);
         Files.createFile(folder.resolve("hang"));
+        fixture.host().namespace().run("nft", "flush", "ruleset"); // So the alive needs nft.
+
         former.say("1 alive ip 192.168.0.1 " + DriverFixture.GUARDED);
         List<ProcessHandle> children = awaitChildren(former.pid());
         former.signal(Daemon.STOP); // Else it ends them.
@@ -279,21 +294,11 @@ class AddressDriverTest {
     @Test
     void aLockThatCanOnlyBeReadIsALock() throws IOException {
         Files.writeString(folder.resolve("driver.lock"), "1\n");
-        Path perl = folder.resolve("perl");
-        Files.writeString(
-                perl,
-                """
-                #!/bin/sh
-                mount --bind "$2" "$2" && mount -o remount,bind,ro "$2" || exit 9
-                PATH=${PATH#*:}
-                exec perl "$@"
-                """);
-        Files.setPosixFilePermissions(perl, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Map<String, String> environment = Map.of("PATH", folder + ":" + System.getenv("PATH"));
+        String readOnly = "mount --bind $1 $1 && mount -o remount,bind,ro $1";
 
-        DriverSession first = fixture.start(environment);
+        DriverSession first = fixture.startAfter(readOnly);
         assertThat(first.next()).startsWith("hello 1 ");
-        DriverSession second = fixture.start(environment);
+        DriverSession second = fixture.startAfter(readOnly);
         assertThat(second.next()).isEqualTo("waiting 0");
         first.hangUp();
         assertThat(second.nextNews()).startsWith("hello 1 ");

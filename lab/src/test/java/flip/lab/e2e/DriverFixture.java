@@ -57,6 +57,14 @@ final class DriverFixture implements AutoCloseable {
         return driver;
     }
 
+    /** See {@link DriverSession#startAfter}. */
+    DriverSession startAfter(String shellCommand) {
+        DriverSession driver =
+                DriverSession.startAfter(shellCommand, host(), folder.resolve("driver.lock"));
+        drivers.add(driver);
+        return driver;
+    }
+
     DriverSession start(Map<String, String> environment) {
         DriverSession driver =
                 DriverSession.start(host(), folder.resolve("driver.lock"), environment);

@@ -42,6 +42,19 @@ final class DriverSession implements AutoCloseable {
         return start(host, command, environment);
     }
 
+    /** Starts a driver from a shell, which first runs a command. That finds the lock in $1. */
+    static DriverSession startAfter(String shellCommand, Host host, Path lock) {
+        return start(
+                host,
+                List.of(
+                        "sh",
+                        "-c",
+                        shellCommand + " && exec \"$0\" \"$1\"",
+                        program("driver", Map.of()).get(0),
+                        lock.toString()),
+                Map.of());
+    }
+
     /** Starts the watch on addresses, which is spoken to in lines as well. */
     static DriverSession watch(Host host, Map<String, String> environment) {
         return start(host, program("watch", environment), environment);

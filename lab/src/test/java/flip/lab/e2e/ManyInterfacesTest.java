@@ -50,7 +50,7 @@ class ManyInterfacesTest {
     }
 
     @Test
-    void allKernelLeasesTakeOneRunOfNft() throws IOException {
+    void noKernelLeaseWaitsForARunOfNft() throws IOException {
         Tools tools =
                 new Tools(folder)
                         .fake(
@@ -64,7 +64,7 @@ class ManyInterfacesTest {
 
         acquireMany(driver);
 
-        assertThat(tools.calls()).hasSize(before + 1);
+        assertThat(tools.calls()).hasSize(before);
         assertThat(fixture.rules()).containsOnlyOnce("table arp");
     }
 
@@ -76,14 +76,13 @@ class ManyInterfacesTest {
 
         acquireMany(driver);
 
-        assertThat(Files.readAllLines(sockets)).hasSize(before + 1);
+        assertThat(Files.readAllLines(sockets)).hasSize(before);
     }
 
     @Test
     void theFirstAnnouncementIsSentOnAnInterfaceThatIsMadeAnew() {
         Path log = folder.resolve("errors.log");
-        DriverSession driver =
-                fixture.start(fixture.changed("open STDERR, '>', '%s';".formatted(log)));
+        DriverSession driver = fixture.startAfter("exec 2>" + log);
         assertThat(driver.next()).startsWith("hello 1 ");
         long unused = driver.renew("other", LONG);
         String request = " other 192.168.1.1 " + another(1);

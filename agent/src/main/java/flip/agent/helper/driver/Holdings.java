@@ -99,7 +99,23 @@ public final class Holdings implements AutoCloseable {
         // A leftover that stays remains guarded. Nobody renews its lease, so it serves nobody.
         filter.prepare(!removeLeftovers());
         connections.prepare();
+        rehearse();
         return filter.whyNoLeases();
+    }
+
+    /**
+     * Runs the code of a takeover and a release for an address on no interface. So the first real
+     * ones are fast, and need no disk.
+     */
+    private void rehearse() {
+        Request request = new Request("", "0.0.0.1", "{\"interface\":\"lo\"}");
+        VirtualAddress nowhere = new VirtualAddress(parse(request), 0);
+        acquire(List.of());
+        held.put(nowhere);
+        add(Map.of(nowhere.key(), nowhere));
+        release(List.of(request, new Request("", "0.0.0.2", request.configJson())));
+        forget(nowhere.key());
+        finish();
     }
 
     AddressTable held() {
