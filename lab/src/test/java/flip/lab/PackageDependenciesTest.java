@@ -49,7 +49,8 @@ class PackageDependenciesTest {
             helper.io   -> kernel
             helper.net  -> kernel helper.io config.address
             helper.driver -> kernel helper.io helper.net config.address
-            helper      -> kernel helper.io helper.driver
+            helper.watch -> kernel helper.io helper.net config.address
+            helper      -> kernel helper.io helper.driver helper.watch
             driver      -> script disk api telemetry
             plugins     -> script api telemetry
             address     -> api driver script config telemetry

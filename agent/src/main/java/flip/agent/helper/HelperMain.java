@@ -4,6 +4,7 @@ import flip.agent.helper.driver.AddressDriver;
 import flip.agent.helper.io.DriverLock;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.helper.io.Log;
+import flip.agent.helper.watch.Watch;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import flip.agent.os.Signals;
@@ -41,6 +42,11 @@ public final class HelperMain {
             LineChannel agent = new LineChannel(kernel, log, 0, 1);
             DriverLock lock = DriverLock.open(kernel, Path.of(arguments.get(1)));
             return lock.acquire(agent) ? new AddressDriver(kernel, log, agent, lock).run() : 1;
+        }
+        if (arguments.equals(List.of("watch"))) {
+            Log log = Log.toStandardError(kernel, "ip_watch");
+            new Watch(kernel, log, new LineChannel(kernel, log, 0, 1)).run();
+            return 0;
         }
         throw new IOException("usage: flip helper driver LOCK_FILE | watch | jobs LOCK_FILE");
     }

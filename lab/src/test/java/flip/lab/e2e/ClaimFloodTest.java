@@ -32,7 +32,8 @@ class ClaimFloodTest {
                                 .formatted(each / 256, each % 256));
             }
             watch.say("echo");
-            assertThat(List.of(watch.next(), watch.next())).containsExactly("hello 1", "echo");
+            assertThat(List.of(watch.next(), watch.next()))
+                    .containsExactly("hello 1 expect", "echo");
 
             long begun = System.nanoTime();
             flood(new RivalHost(lab.host("other")));

@@ -271,7 +271,7 @@ class ConflictTest {
     void aWatchThatIsKilledIsStartedAgain() {
         RivalHost stranger = oneAddress(FIRST, "yield");
 
-        processes("watch.pl").forEach(ProcessHandle::destroyForcibly);
+        processes("HelperMain").forEach(ProcessHandle::destroyForcibly);
 
         awaitLine("nobody here notices when another host claims an address: ip_watch has ended");
         awaitLine("it is noticed again when another host claims an address");

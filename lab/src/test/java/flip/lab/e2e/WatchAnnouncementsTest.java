@@ -185,7 +185,7 @@ class WatchAnnouncementsTest {
         DriverSession watch =
                 DriverSession.watch(one(), Map.of("PERL5OPT", "-I" + folder + " -MChanged"));
         watches.add(watch);
-        assertThat(watch.next()).isEqualTo("hello 1");
+        assertThat(watch.next()).isEqualTo("hello 1 expect");
         return watch;
     }
 

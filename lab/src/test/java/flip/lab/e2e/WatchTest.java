@@ -48,7 +48,7 @@ class WatchTest {
     private DriverSession start(Map<String, String> environment) {
         DriverSession watch = DriverSession.watch(one(), environment);
         watches.add(watch);
-        assertThat(watch.next()).isEqualTo("hello 1");
+        assertThat(watch.next()).isEqualTo("hello 1 expect");
         return watch;
     }
 

@@ -23,6 +23,8 @@ public final class LineChannel {
     /** An agent that leaves more unread counts as gone. */
     private static final int MAX_UNSENT_BYTES = 1 << 22;
 
+    private static final int CONGESTION_BYTES = 1 << 16;
+
     private final Kernel kernel;
     private final Log log;
     private final int input;
@@ -41,6 +43,11 @@ public final class LineChannel {
         this.output = output;
         kernel.setNonBlocking(input);
         kernel.setNonBlocking(output);
+    }
+
+    /** Returns whether the agent has left so much unread that lines should wait if they can. */
+    public boolean isCongested() {
+        return unsent.size() > CONGESTION_BYTES;
     }
 
     /** Returns whether the agent is gone, or has broken a limit. */
