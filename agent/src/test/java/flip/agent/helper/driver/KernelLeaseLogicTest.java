@@ -1,0 +1,307 @@
+package flip.agent.helper.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import com.google.common.collect.Maps;
+import com.google.common.net.InetAddresses;
+import flip.agent.helper.driver.PacketFilter.Refusal;
+import flip.agent.kernel.AddressKey;
+import flip.agent.kernel.Nftables.Family;
+import flip.agent.kernel.Nftables.FlushSet;
+import flip.agent.kernel.Nftables.Table;
+import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Wherever a driver pauses, fails or dies, the kernel serves no address beyond its lease. */
+class KernelLeaseLogicTest {
+    private static final String TAG = "flip_0000000a";
+    private static final AddressKey ONE = key(2, "10.0.0.1");
+    private static final AddressKey TWO = key(2, "10.0.0.2");
+    private static final AddressKey SIX = key(2, "fd00::1");
+    private static final Refusal EXPIRED = new Refusal("the lease has ended", true);
+
+    /** More than any renewal in these tests has. */
+    private static final int STEPS = 32;
+
+    private FakeNftables kernel;
+    private KernelLease lease;
+
+    @BeforeEach
+    void startStandby() throws IOException {
+        kernel = new FakeNftables();
+        lease = driver(TAG);
+        lease.rebuild(Nft.TIMEOUT);
+    }
+
+    /** The clock is read between two steps, so this also pauses just before and after that. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 5, 300, 1975, 1990, 5000})
+    void noPauseAtAnyStepLengthensALease(int millis) throws IOException {
+        for (boolean edited : List.of(false, true)) {
+            for (int step = 0; step < STEPS; step++) {
+                startOwner(edited);
+
+                Map<String, Refusal> refusals = renewWith(Set.of(step), () -> pause(millis));
+
+                if (millis <= 300) {
+                    assertThat(refusals).isEmpty();
+                    assertThat(kernel.servedUntil(ONE.address())).isGreaterThan(at(1990));
+                }
+            }
+        }
+    }
+
+    /** A failure before a change is a refusal. One after the change is a lost answer. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noTwoFailuresUnguardAnAddressOrOutlastTheNextRenewal(boolean edited) throws IOException {
+        for (int first = 0; first < STEPS; first++) {
+            for (int second = first; second < STEPS; second++) {
+                startOwner(edited);
+
+                renewWith(Set.copyOf(List.of(first, second)), KernelLeaseLogicTest::fail);
+
+                assertThat(renewWith(Set.of(), () -> {})).isEmpty();
+                assertThat(kernel.servedUntil(ONE.address())).isGreaterThan(at(1990));
+            }
+        }
+    }
+
+    private void startOwner(boolean edited) throws IOException {
+        startStandby();
+        acquire(ONE, SIX);
+        if (edited) {
+            kernel.editRules();
+        }
+    }
+
+    /** Renews with a fault at some steps. At each step it checks what a death there would leave. */
+    private Map<String, Refusal> renewWith(Set<Integer> steps, FakeNftables.Step fault) {
+        Moment end = at(2000);
+        AtomicInteger count = new AtomicInteger();
+        kernel.step =
+                () -> {
+                    assertThat(
+                                    List.of(
+                                            kernel.servedUntil(ONE.address()),
+                                            kernel.servedUntil(Family.ARP, ONE.address()),
+                                            kernel.servedUntil(SIX.address())))
+                            .as("at step %s, with faults at %s", count, steps)
+                            .noneMatch(until -> until.isAfter(end));
+                    if (steps.contains(count.getAndIncrement())) {
+                        fault.run();
+                    }
+                };
+        Map<String, Refusal> refusals = lease.renew(Map.of("ip", end), Map.of());
+        assertThat(count).hasValueLessThan(STEPS);
+        return refusals;
+    }
+
+    @Test
+    void aRenewalLeavesNoGap() {
+        acquire(ONE);
+        kernel.step = () -> assertThat(kernel.servedUntil(ONE.address())).isGreaterThan(at(990));
+
+        for (int end = 2000; end < 5000; end += 1000) {
+            assertThat(lease.renew(Map.of("ip", at(end)), Map.of())).isEmpty();
+            assertServedUntil(ONE, end);
+        }
+    }
+
+    @Test
+    void aHostThatIsAlwaysSlowGetsAShorterLease() {
+        kernel.step = () -> pause(20);
+
+        acquire(ONE);
+
+        assertThat(kernel.servedUntil(ONE.address())).isBetween(at(900), at(1000));
+    }
+
+    @Test
+    void aRenewalCanShortenALease() {
+        acquire(ONE);
+
+        lease.renew(Map.of("ip", at(100)), Map.of());
+
+        assertServedUntil(ONE, 100);
+    }
+
+    @Test
+    void aLeaseThatIsMissingOrNearlyOverIsRefusedAlone() {
+        Map<String, Refusal> refusals =
+                lease.renew(
+                        Map.of("long", at(1000), "short", at(10)),
+                        Map.of(ONE, "long", TWO, "short", SIX, "none"));
+
+        assertThat(refusals).isEqualTo(Map.of("short", EXPIRED, "none", EXPIRED));
+        assertServedUntil(ONE, 1000);
+        assertThat(kernel.servedUntil(TWO.address())).isEqualTo(Moment.NEVER);
+    }
+
+    @Test
+    void anAddressOnTwoInterfacesHasTheLongerLeaseAndStaysGuarded() throws IOException {
+        AddressKey twin = new AddressKey(3, ONE.address());
+        lease.renew(Map.of("a", at(500), "b", at(1000)), Map.of(ONE, "a", twin, "b"));
+
+        lease.unguard(List.of(ONE));
+
+        assertServedUntil(twin, 1000);
+        assertThat(lease.readGuarded()).containsExactly(twin);
+    }
+
+    @Test
+    void anAliveThatFindsItsLeaseOverLeavesNothingGuarded() throws IOException {
+        acquire(ONE);
+        kernel.step = () -> pause(200);
+
+        assertThat(lease.renew(Map.of("ip", at(1000)), Map.of(TWO, "ip"))).containsValue(EXPIRED);
+        lease.unguard(List.of(TWO));
+
+        assertThat(lease.readGuarded()).containsExactly(ONE);
+        assertThat(kernel.servedUntil(TWO.address())).isEqualTo(Moment.FOREVER);
+    }
+
+    @Test
+    void theTablesOutlastTheLastAddressButNotTheDriver() throws IOException {
+        for (int round = 0; round < 2; round++) {
+            acquire(ONE, SIX);
+            lease.unguard(List.of(ONE, SIX));
+        }
+
+        assertThat(kernel.nftRuns).isOne();
+        assertThat(kernel.hasElements()).isFalse();
+        lease.deleteIfIdle();
+        assertThat(kernel.tables()).isEmpty();
+    }
+
+    @Test
+    void tablesThatGuardAnAddressOutlastTheDriver() throws IOException {
+        acquire(ONE, SIX);
+
+        lease.deleteIfIdle();
+
+        assertServedUntil(ONE, 1000);
+        assertThat(driver(TAG).readGuarded()).containsExactlyInAnyOrder(ONE, SIX);
+    }
+
+    @Test
+    void aStandbyWhoseTablesWereFlushedMakesThemAgain() {
+        kernel.flushRuleset();
+
+        acquire(ONE);
+
+        assertServedUntil(ONE, 1000);
+    }
+
+    @Test
+    void editedTablesAreReplaced() {
+        acquire(ONE);
+        kernel.editRules();
+
+        acquire();
+
+        assertThat(kernel.tables()).extracting(Table::name).containsOnly(TAG + "_leases2");
+    }
+
+    @Test
+    void aFailedReleaseIsMadeUpForByTheNextRenewal() throws IOException {
+        acquire(ONE, TWO);
+        kernel.commit(List.of(new FlushSet(new Table(Family.ARP, TAG + "_leases"), "guarded4")));
+
+        assertThatIOException().isThrownBy(() -> lease.unguard(List.of(TWO)));
+        acquire();
+
+        assertThat(lease.readGuarded()).containsExactly(ONE);
+        assertThat(kernel.servedUntil(Family.ARP, ONE.address())).isLessThan(at(1000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAddressThatASuccessorCannotRemoveStaysSilent(boolean underTheSecondName)
+            throws IOException {
+        startOwner(underTheSecondName);
+        acquire();
+        kernel.step = () -> assertThat(kernel.servedUntil(ONE.address())).isLessThan(at(1000));
+
+        lease = driver(TAG);
+        lease.inherit(lease.readGuarded());
+        lease.rebuild(Nft.TIMEOUT);
+        acquire(TWO);
+        lease.unguard(List.of(TWO));
+        lease.deleteIfIdle();
+
+        assertThat(lease.readGuarded()).containsExactlyInAnyOrder(ONE, SIX);
+    }
+
+    @Test
+    void anInheritedAddressCanBeAcquiredWithOrWithoutAKernelLease() throws IOException {
+        lease.inherit(List.of(ONE, TWO));
+        lease.rebuild(Nft.TIMEOUT);
+
+        acquire(ONE);
+        lease.clearCopies(List.of(ONE, TWO));
+
+        assertServedUntil(ONE, 1000);
+        assertThat(kernel.servedUntil(TWO.address())).isEqualTo(Moment.FOREVER);
+    }
+
+    @Test
+    void theTablesOfAnotherDriverLoseOnlyTheAddressesThatAreHeld() throws IOException {
+        driver("flip_0000000b").renew(Map.of("ip", at(100)), Map.of(ONE, "ip", TWO, "ip"));
+        acquire(ONE);
+
+        lease.clearCopies(List.of(ONE));
+
+        assertServedUntil(ONE, 1000);
+        assertServedUntil(TWO, 100);
+    }
+
+    @Test
+    void rulesThatAStandbyRestoredDoNotSilenceAnAddressWithoutAKernelLease() throws IOException {
+        kernel.commit(new LeaseTables(TAG + "_leases").guard(List.of(ONE)));
+
+        lease.clearCopies(List.of(ONE));
+
+        assertThat(kernel.servedUntil(ONE.address())).isEqualTo(Moment.FOREVER);
+    }
+
+    private KernelLease driver(String tag) {
+        return new KernelLease(kernel, kernel, () -> kernel.now, sentence -> {}, tag);
+    }
+
+    /** Renews the lease until 1000 ms, with these new addresses. */
+    private void acquire(AddressKey... keys) {
+        assertThat(lease.renew(Map.of("ip", at(1000)), Maps.toMap(List.of(keys), key -> "ip")))
+                .isEmpty();
+    }
+
+    private void assertServedUntil(AddressKey key, int millis) {
+        assertThat(kernel.servedUntil(key.address())).isBetween(at(millis - 5), at(millis));
+    }
+
+    private void pause(int millis) {
+        kernel.now = kernel.now.plus(Duration.ofMillis(millis));
+    }
+
+    private static void fail() throws IOException {
+        throw new IOException("no memory");
+    }
+
+    private static Moment at(long millis) {
+        return new Moment(millis * 1_000_000);
+    }
+
+    private static AddressKey key(int index, String address) {
+        return new AddressKey(index, InetAddresses.forString(address));
+    }
+}
