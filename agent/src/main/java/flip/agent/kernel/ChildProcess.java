@@ -1,7 +1,7 @@
 package flip.agent.kernel;
 
 import flip.membership.protocol.Moment;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,9 +32,9 @@ public final class ChildProcess {
                 System.getenv().getOrDefault("PATH", "/usr/bin:/bin")
                         + ":/usr/sbin:/sbin:/usr/local/sbin";
         for (String folder : folders.split(":", -1)) {
-            Path file = Path.of(folder, name);
-            if (file.isAbsolute() && Files.isRegularFile(file) && Files.isExecutable(file)) {
-                return Optional.of(file);
+            File file = new File(folder, name); // A Path throws for a name outside the locale.
+            if (folder.startsWith("/") && file.isFile() && file.canExecute()) {
+                return Optional.of(file.toPath());
             }
         }
         return Optional.empty();

@@ -1,10 +1,9 @@
 package flip.agent.kernel;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class Rtnetlink implements AutoCloseable {
     private static final int IFHWADDRLEN = 6;
     private static final int IFREQ_SIZE = 40;
 
-    private static final Path SETTINGS = Path.of("/proc/sys/net/ipv4/conf");
+    private static final String SETTINGS = "/proc/sys/net/ipv4/conf";
     private static final Set<String> RESERVED_NAMES = Set.of("", ".", "..", "all", "default");
     private final Kernel kernel;
     private final NetlinkSocket socket;
@@ -177,10 +176,8 @@ public final class Rtnetlink implements AutoCloseable {
         if (RESERVED_NAMES.contains(name) || name.contains("/") || name.contains("\0")) {
             return false;
         }
-        return Files.isDirectory(SETTINGS.resolve(name))
-                || socket.request(List.of(linkRequest().attribute(Link.IFLA_IFNAME, name).build()))[
-                                0]
-                        == 0;
+        NetlinkMessage request = linkRequest().attribute(Link.IFLA_IFNAME, name).build();
+        return new File(SETTINGS, name).isDirectory() || socket.request(List.of(request))[0] == 0;
     }
 
     private static NetlinkMessage.Builder linkRequest() {

@@ -250,14 +250,7 @@ class DriverNeighboursTest {
     @Test
     void noClientConnectsBetweenTheResetAndTheEndOfAnAddress() {
         DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my $remove = \\&Flip::Addresses::remove;",
-                                "*Flip::Addresses::remove = sub {",
-                                "    open my $out, '>', '%s/rules';".formatted(folder),
-                                "    print {$out} `nft list ruleset`;",
-                                "    return $remove->(@_);",
-                                "};"));
+                fixture.start(fixture.withFault("helper.driver.PacketFilterFaults$RulesAtRemoval"));
         assertThat(driver.next()).startsWith("hello ");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");

@@ -81,8 +81,7 @@ final class DriverSession implements AutoCloseable {
                 role);
     }
 
-    private static DriverSession start(
-            Host host, List<String> program, Map<String, String> environment) {
+    static DriverSession start(Host host, List<String> program, Map<String, String> environment) {
         List<String> words = new ArrayList<>(Daemon.NEW_SESSION);
         words.addAll(host.namespace().inside(program));
         ProcessBuilder builder =

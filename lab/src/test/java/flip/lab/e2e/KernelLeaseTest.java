@@ -46,7 +46,7 @@ class KernelLeaseTest {
                 .isLessThan(LEASE.dividedBy(2));
         assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
         assertThat(driver.ask("clock")).startsWith("ok ");
-        assertThat(fixture.rules()).doesNotContain("_leases");
+        assertThat(fixture.rules()).contains("_leases").doesNotContain("elements");
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
         assertThat(fixture.rules()).isEmpty();
@@ -145,10 +145,9 @@ class KernelLeaseTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aRenewalThatStoodStillOnItsWayComesIntoForceNowhere(int transaction) throws IOException {
-        DriverSession driver = stopsBefore(transaction, "");
+        DriverSession driver = withFault("PausedRenewal", transaction);
 
         long end = standsStillUntilTheLeaseIsOver(driver);
-        driver.signal(Daemon.CONTINUE);
 
         assertThat(driver.exitCode()).isNotZero();
         fixture.assertNobodyIsServedAfter(end);
@@ -157,49 +156,37 @@ class KernelLeaseTest {
 
     @Test
     void withoutTheLookAtTheClockItWouldComeIntoForce() throws IOException {
-        DriverSession driver = stopsBefore(1, "*Flip::Clock::now = sub { $at };");
+        DriverSession driver = withFault("UnnoticedPause", 1);
 
         long end = standsStillUntilTheLeaseIsOver(driver);
-        driver.signal(Daemon.CONTINUE);
 
         assertThat(fixture.lab().answers().awaitFrom(ADDRESS, "one", end, DriverSession.TIMEOUT))
                 .as("an answer after the end of the lease")
                 .isPresent();
     }
 
-    /** A driver that stops itself in the next renewal once the file "stop" is there. */
-    private DriverSession stopsBefore(int transaction, String onStop) {
-        Map<String, String> environment =
-                fixture.changed(
-                        "my $folder = '%s'; my $count = 0;".formatted(folder),
-                        "my $was = \\&Flip::Nftables::transact;",
-                        "*Flip::Nftables::transact = sub {",
-                        "    if (-e \"$folder/stop\" && ++$count == %d) {".formatted(transaction),
-                        "        my $at = Flip::Clock::now();",
-                        "        " + onStop,
-                        "        kill STOP => $$;",
-                        "    }",
-                        "    return $was->(@_);",
-                        "};",
-                        "my $remove = \\&Flip::Addresses::remove;",
-                        "*Flip::Addresses::remove = sub {",
-                        "    kill KILL => $$ if -e \"$folder/stop\";",
-                        "    return $remove->(@_);",
-                        "};");
-        DriverSession driver = fixture.start(environment);
+    private DriverSession withFault(String name, int argument) {
+        DriverSession driver =
+                fixture.start(
+                        fixture.withFault(
+                                "helper.driver.PacketFilterFaults$" + name, "" + argument));
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
         return driver;
     }
 
     private long standsStillUntilTheLeaseIsOver(DriverSession driver) throws IOException {
-        long unused = driver.renew("ip", LEASE);
+        long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
+        unused = driver.renew("ip", LEASE);
+        assertThat(driver.ask("clock")).startsWith("ok ");
         Files.createFile(folder.resolve("stop"));
         long end = driver.renew("ip", LEASE);
-        await().atMost(DriverSession.TIMEOUT).until(driver::isStopped);
+        Path paused = folder.resolve("paused");
+        await().atMost(DriverSession.TIMEOUT).until(() -> Files.exists(paused));
         await().atMost(DriverSession.TIMEOUT)
                 .until(() -> System.nanoTime() > end + DriverFixture.TOLERANCE.toNanos());
+        Files.delete(paused);
         return end;
     }
 
@@ -272,15 +259,7 @@ class KernelLeaseTest {
     @Test
     void aKernelWithoutMemoryForARenewalStillEndsTheLease() throws IOException {
         Path full = folder.resolve("full");
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my $was = \\&Flip::Nftables::transact;",
-                                "*Flip::Nftables::transact = sub {",
-                                "    return -e '%s' ? Errno::ENOMEM() : $was->(@_);"
-                                        .formatted(full),
-                                "};"));
-        assertThat(driver.next()).startsWith("hello 1 ");
+        DriverSession driver = withFault("NoMemory", 0);
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
@@ -322,6 +301,55 @@ class KernelLeaseTest {
 
         assertThat(driver.ask("down ip 192.168.0.2 " + GUARDED)).isEqualTo("ok");
 
+        fixture.awaitAnswer();
+        unused = killedUnderALease(driver);
+    }
+
+    @Test
+    void anAddressThatTheNextDriverCannotRemoveStaysSilentUntilItIsGone() throws IOException {
+        DriverSession killed = fixture.driver();
+        long unused = killed.renew("ip", LONG);
+        assertThat(killed.ask(ALIVE)).isEqualTo("ok");
+        fixture.awaitAnswer();
+        killed.signal(Netns.KILL);
+        assertThat(killed.exitCode()).isNotZero();
+        Path stuck = Files.createFile(folder.resolve("stuck"));
+
+        DriverSession next = withFault("StuckAddress", 0);
+
+        fixture.assertNobodyIsServedAfter(System.nanoTime());
+        assertThat(fixture.addresses()).containsExactly(ADDRESS + "/32");
+        Files.delete(stuck);
+        assertThat(next.ask(ALIVE.replace("alive", "down"))).isEqualTo("ok");
+        next.hangUp();
+        assertThat(next.exitCode()).isZero();
+        assertThat(fixture.rules()).isEmpty();
+    }
+
+    @Test
+    void aStandbyNeedsNoNftForATakeover() throws IOException {
+        DriverSession driver = fixture.start(fixture.withNftThatMayHang());
+        assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
+        assertThat(fixture.rules()).contains("_leases").doesNotContain("elements");
+        Files.createFile(folder.resolve("hang"));
+        long unused = driver.renew("ip", LONG);
+
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+        assertThat(driver.ask(ALIVE.replace("alive", "down"))).isEqualTo("ok");
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+
+        fixture.awaitAnswer();
+    }
+
+    @Test
+    void aStandbyWhoseRulesWereFlushedMakesAllOfThemAgain() {
+        DriverSession driver = fixture.driver();
+        fixture.host().namespace().run("nft", "flush", "ruleset");
+        long unused = driver.renew("ip", LONG);
+
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+
+        assertThat(fixture.rules()).contains("_leaving");
         fixture.awaitAnswer();
         unused = killedUnderALease(driver);
     }

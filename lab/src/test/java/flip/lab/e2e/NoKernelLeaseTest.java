@@ -3,7 +3,11 @@ package flip.lab.e2e;
 import static flip.lab.e2e.DriverFixture.ADDRESS;
 import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -11,46 +15,62 @@ import org.junit.jupiter.api.Test;
 @NeedsNamespaces
 class NoKernelLeaseTest {
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
+    private static final String REFUSING = "helper.driver.PacketFilterFaults$Refusing";
+    private static final String ENOMEM = "12";
+    private static final String EINVAL = "22";
 
     @AutoClose private final DriverFixture fixture = new DriverFixture();
 
-    /** The agent then starts another driver. The words of an error depend on the C library. */
+    /** The agent then starts another driver. */
     @Test
     void aShortageAtTheStartDoesNotPassForAKernelWithoutNftables() {
-        String failing = "*Flip::Nftables::tables = sub { $! = Errno::%s(); die \"no\\n\" };";
-
-        assertThat(fixture.start(fixture.changed(failing.formatted("ENOMEM"))).exitCode())
-                .isNotZero();
-        assertThat(fixture.start(fixture.changed(failing.formatted("EINVAL"))).next())
-                .isEqualTo("hello 1 will kernel_lease=none");
+        assertThat(fixture.start(fixture.withFault(REFUSING, ENOMEM)).exitCode()).isNotZero();
     }
 
     @Test
-    void aHostThatCannotSaysSoAndHoldsAddressesWithout() {
-        assertHoldsWithout("*Flip::Nftables::program = sub { return };");
+    void aHostWithoutNftSaysSoAndHoldsAddressesWithout() {
+        String hideNft = "mount --bind /dev/null \"$(command -v nft)\" && exec \"$@\"";
+        List<String> command =
+                List.of(
+                        "unshare",
+                        "--mount",
+                        "sh",
+                        "-c",
+                        hideNft,
+                        "sh",
+                        TwoHosts.script("ip_driver.sh").toString(),
+                        fixture.folder() + "/driver.lock");
+
+        try (DriverSession driver = DriverSession.start(fixture.host(), command, Map.of())) {
+            assertHoldsWithout(driver);
+        }
     }
 
     /** Answer of a kernel that has the socket of its packet filters, but not this filter. */
     @Test
     void aKernelWithoutNftablesHoldsAddressesWithout() {
-        assertHoldsWithout(
-                "my $list = \\&Flip::Netlink::list;",
-                "*Flip::Netlink::list = sub {",
-                "    $_[1] >> 8 != 10 or die \"the kernel does not list: Invalid argument\\n\";",
-                "    return $list->(@_);",
-                "};");
+        assertHoldsWithout(fixture.start(fixture.withFault(REFUSING, EINVAL)));
     }
 
     @Test
-    void aKernelThatRefusesTheRulesHoldsAddressesWithout() {
-        assertHoldsWithout(
-                "*Flip::Nftables::run = sub {",
-                "    return 'nft failed: Error: Could not process rule: Operation not supported';",
-                "};");
+    void aKernelThatRefusesTheRulesHoldsAddressesWithoutButKeepsTheDrop() throws IOException {
+        new Tools(fixture.folder())
+                .fake(
+                        "nft",
+                        "script=$(cat)",
+                        "case $script in *fib*) echo 'Error: Operation not supported'; exit 1 ;; esac",
+                        "PATH=${PATH#*:}",
+                        "echo \"$script\" | nft \"$@\"");
+
+        DriverSession driver =
+                fixture.start(Map.of("PATH", fixture.folder() + ":" + System.getenv("PATH")));
+
+        await().atMost(DriverSession.TIMEOUT).until(() -> fixture.rules().contains("_leaving"));
+        assertHoldsWithout(driver);
+        assertThat(fixture.rules()).isEmpty();
     }
 
-    private void assertHoldsWithout(String... change) {
-        DriverSession driver = fixture.start(fixture.changed(change));
+    private void assertHoldsWithout(DriverSession driver) {
 
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=none");
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");

@@ -56,7 +56,7 @@ class SystemdTest {
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.run("systemctl start flip");
         awaitAddresses("10.0.1.1", "fd00::1", "10.0.2.1");
-        assertThat(host.run("nft list tables")).contains("_leases");
+        assertThat(host.run("nft list ruleset")).contains("10.0.1.1 timeout");
         assertThat(host.run("cat /proc/" + AGENT + "/maps")).contains("/var/cache/flip/flip-");
         assertThat(doctor()).contains("flip.service runs `flip release`").doesNotContain("sandbox");
 

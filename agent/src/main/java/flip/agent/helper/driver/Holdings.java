@@ -410,9 +410,8 @@ public final class Holdings implements AutoCloseable {
 
     private void forget(AddressKey key) {
         lost.remove(key);
-        if (held.remove(key)) {
-            removed.add(key);
-        }
+        held.remove(key);
+        removed.add(key); // A leftover of a former driver is guarded without being held.
     }
 
     /** Does the rest of the latest step, for which no reply has to wait. */

@@ -1,0 +1,169 @@
+package flip.agent.helper.driver;
+
+import flip.agent.kernel.ErrnoException;
+import flip.agent.kernel.ForwardingKernel;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.Rtnetlink;
+import flip.agent.kernel.Structs;
+import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** Faults around the packet filter, for the tests of the lab. */
+final class PacketFilterFaults {
+    private static final int NFNL_SUBSYS_NFTABLES = 10;
+    private static final int NFNL_MSG_BATCH_BEGIN = 0x10;
+    private static final int BATCH_BEGIN_SIZE = 20;
+
+    private PacketFilterFaults() {}
+
+    /**
+     * Counts transactions once the file "stop" exists, and pauses before the one whose number is
+     * the argument. Then it dies in place of removing an address.
+     */
+    static class PausedRenewal extends ForwardingKernel {
+        private int transactions;
+
+        PausedRenewal(Kernel real) {
+            super(real);
+        }
+
+        @Override
+        public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
+            if (Files.exists(file("stop"))) {
+                if (isTransaction(datagram) && ++transactions == argument()) {
+                    pause();
+                } else if (type(datagram) == Rtnetlink.RTM_DELADDR) {
+                    Runtime.getRuntime().halt(1);
+                }
+            }
+            super.sendto(fd, datagram, address);
+        }
+
+        void pause() {
+            awaitResume();
+        }
+    }
+
+    /** The same, but the clock does not show the pause. */
+    static final class UnnoticedPause extends PausedRenewal {
+        private Duration hidden = Duration.ZERO;
+
+        UnnoticedPause(Kernel real) {
+            super(real);
+        }
+
+        @Override
+        void pause() {
+            Moment before = now();
+            super.pause();
+            hidden = now().since(before);
+        }
+
+        @Override
+        public Moment now() {
+            return super.now().minus(hidden);
+        }
+    }
+
+    /** Writes the ruleset to the file "rules" just before an address is removed. */
+    static final class RulesAtRemoval extends ForwardingKernel {
+        RulesAtRemoval(Kernel real) {
+            super(real);
+        }
+
+        @Override
+        public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
+            if (type(datagram) == Rtnetlink.RTM_DELADDR) {
+                try {
+                    new ProcessBuilder("nft", "list", "ruleset")
+                            .redirectOutput(file("rules").toFile())
+                            .start()
+                            .onExit()
+                            .join();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            super.sendto(fd, datagram, address);
+        }
+    }
+
+    /** Has no memory for a transaction while the file "full" exists. */
+    static final class NoMemory extends ForwardingKernel {
+        NoMemory(Kernel real) {
+            super(real);
+        }
+
+        @Override
+        public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
+            if (isTransaction(datagram) && Files.exists(file("full"))) {
+                throw new ErrnoException("send", ErrnoException.ENOMEM);
+            }
+            super.sendto(fd, datagram, address);
+        }
+    }
+
+    /** Removes no address while the file "stuck" exists. */
+    static final class StuckAddress extends ForwardingKernel {
+        StuckAddress(Kernel real) {
+            super(real);
+        }
+
+        @Override
+        public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
+            if (type(datagram) == Rtnetlink.RTM_DELADDR && Files.exists(file("stuck"))) {
+                throw new ErrnoException("send", ErrnoException.ENOMEM);
+            }
+            super.sendto(fd, datagram, address);
+        }
+    }
+
+    /** Refuses all requests to nftables. The argument is the error number. */
+    static final class Refusing extends ForwardingKernel {
+        Refusing(Kernel real) {
+            super(real);
+        }
+
+        @Override
+        public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
+            if (isTransaction(datagram) || type(datagram) >> 8 == NFNL_SUBSYS_NFTABLES) {
+                throw new ErrnoException("send", argument());
+            }
+            super.sendto(fd, datagram, address);
+        }
+    }
+
+    /** Makes the file "paused", and waits until the test deletes it. */
+    private static void awaitResume() {
+        try {
+            Path paused = Files.createFile(file("paused"));
+            while (Files.exists(paused)) {
+                LockSupport.parkNanos(5_000_000);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean isTransaction(byte[] datagram) {
+        return type(datagram) == NFNL_MSG_BATCH_BEGIN
+                && Structs.wrap(datagram).getInt(0) == BATCH_BEGIN_SIZE;
+    }
+
+    private static int type(byte[] datagram) {
+        return Structs.wrap(datagram).getChar(4);
+    }
+
+    private static Path file(String name) {
+        return Path.of(System.getenv("FAULT_FOLDER"), name);
+    }
+
+    private static int argument() {
+        return Integer.parseInt(System.getenv("FAULT_ARGUMENT"));
+    }
+}
