@@ -23,18 +23,16 @@ final class AddressTable {
                 .put(address.datum(), address);
     }
 
-    /** Returns whether the place was held. */
-    boolean remove(AddressKey key) {
+    void remove(AddressKey key) {
         VirtualAddress address = byKey.remove(key);
         if (address == null) {
-            return false;
+            return;
         }
         Map<String, VirtualAddress> data = data(address.system());
         data.remove(address.datum());
         if (data.isEmpty()) {
             bySystem.remove(address.system());
         }
-        return true;
     }
 
     Optional<VirtualAddress> get(AddressKey key) {

@@ -107,12 +107,12 @@ public final class PacketFilter implements AutoCloseable {
             lease.inherit(leftovers());
         }
         prepared = true;
-        for (Table table : nftables.tables()) {
-            if (table.name().startsWith(tag + "_") && !(keepGuarding && lease.owns(table))) {
-                nftables.commit(List.of(new DeleteTable(table)));
-            }
-        }
         try {
+            for (Table table : nftables.tables()) {
+                if (table.name().startsWith(tag + "_") && !(keepGuarding && lease.owns(table))) {
+                    nftables.commit(List.of(new DeleteTable(table)));
+                }
+            }
             lease.rebuild(Nft.START_TIMEOUT);
             rehearse();
         } catch (NftRunner.UnsupportedException e) {

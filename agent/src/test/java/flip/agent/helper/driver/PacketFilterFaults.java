@@ -15,6 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Faults around the packet filter, for the tests of the lab. */
 final class PacketFilterFaults {
+    private static final short NLMSG_NOOP = 1;
     private static final int NFNL_SUBSYS_NFTABLES = 10;
     private static final int NFNL_MSG_BATCH_BEGIN = 0x10;
     private static final int BATCH_BEGIN_SIZE = 20;
@@ -108,7 +109,7 @@ final class PacketFilterFaults {
         }
     }
 
-    /** Removes no address while the file "stuck" exists. */
+    /** Ignores the removal of a single address while the file "stuck" exists. */
     static final class StuckAddress extends ForwardingKernel {
         StuckAddress(Kernel real) {
             super(real);
@@ -117,7 +118,7 @@ final class PacketFilterFaults {
         @Override
         public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
             if (type(datagram) == Rtnetlink.RTM_DELADDR && Files.exists(file("stuck"))) {
-                throw new ErrnoException("send", ErrnoException.ENOMEM);
+                Structs.wrap(datagram).putShort(4, NLMSG_NOOP);
             }
             super.sendto(fd, datagram, address);
         }
