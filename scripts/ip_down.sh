@@ -1,147 +1,244 @@
 #!/bin/sh
 # Releases an address: ip_down ADDRESS[/PREFIX] CONFIG_JSON
 #
-# 1. Drops incoming packets and resets connections, so that clients notice at once. This has a few tenths of a second.
-# 2. Removes the address from the interface, whatever its prefix.
-# A missing address is success. So is a missing interface, if no other interface of this host has the address.
-# Exit 0: the address is not on the interface. Otherwise one line says why.
-set -u
-
+#   ip_down.sh 10.0.0.50 '{"interface": "eth0"}'
+#
+# Exit 0: the address is not on the interface, with any prefix. Otherwise one line says why. A missing address is success.
+# Copy this file and change `main`. It needs only iproute2. Other hosts also need lib/ifconfig.sh.
+set -uf
 program=ip_down
-case $0 in
-*/*) here=${0%/*} ;;
-*) here=. ;;
-esac
-[ -r "$here/lib/addresses.sh" ] || {
-	echo "$program: cannot read $here/lib/addresses.sh: keep the folder lib beside this script" >&2
-	exit 1
-}
-# shellcheck source-path=SCRIPTDIR source=lib/addresses.sh
-. "$here/lib/addresses.sh"
 
-# Runs a step that only helps clients, and stops waiting for it at the next tick of the clock. A step may hang on a lock of
-# the kernel or on a disk. That must not keep the address here.
-be_brief() {
-	struck=
+main() {
+	if find_interface; then
+		list_here || is_nowhere || cannot_list "$json"
+		if [ -n "$held" ]; then
+			reset_clients
+			for each in $held; do
+				remove "$each" || is_gone "$each" || refused "remove $address/$each from $interface"
+			done
+		else # A long list may skip an address while others are removed. Usually it is really missing.
+			remove "$single" || [ "$prefix" = "$single" ] || remove "$prefix"
+		fi
+		for_each route del not_removed
+	else
+		is_nowhere || cannot_list "$json"
+	fi
+	for_each rule del not_removed
+}
+
+not_removed() {
+	case $problem in *'No such'* | *'Cannot find device'*) ;; *) warn "cannot remove $1: $problem" ;; esac
+}
+
+is_gone() {
+	list_here || is_nowhere || return 1
+	case "$held " in *" $1 "*) return 1 ;; esac
+}
+
+# A missing interface may have a new name, with the address still on it. Then the script ends. Fails if `ip` cannot tell.
+is_nowhere() {
+	list addr show to "$address" || return 1
+	[ -n "$held" ] || return 0
+	json=${json%%'"prefixlen":'*} && json=${json##*'"ifname":"'}
+	still_on "${json%%\"*}"
+}
+
+still_on() {
+	fail "cannot look at the interface \"$interface\"$of_system, and $address is on $1: remove it there by hand"
+}
+
+# Resets TCP connections, so that clients notice at once. Their packets are dropped first, or they would connect here again.
+# That begins the outage, so an address without connections is spared.
+reset_clients() {
+	case $family in 4) source=$address header=ip ;; *) source="[$address]" header=ip6 ;; esac
+	trap 'late=yes' USR1
+	for _ in 1 2 3 4; do # One more than the steps, because a tick may come between two.
+		{ sleep 0.1 || sleep 1; } && kill -USR1 $$ || exit
+	done </dev/null >/dev/null 2>&1 &
+	clock=$!
+	if briefly has_connections || [ -n "$late" ]; then
+		drop_incoming
+		briefly ss -H -t -K src "$source"
+	fi
+	kill "$clock" 2>/dev/null
+}
+
+# Waits for a step until the next tick. It may hang on a lock of the kernel or on a disk, which must not keep the address here.
+briefly() {
+	late=
 	"$@" </dev/null >/dev/null 2>&1 &
-	step=$!
-	wait "$step" && return 0
-	[ -z "$struck" ] || kill -KILL "$step" 2>/dev/null
+	wait $! && return 0
+	[ -z "$late" ] || kill -KILL $! 2>/dev/null
 	return 1
 }
 
-# Ticks three times, each tenth of a second. One tick is not enough, because it may come between two steps.
-start_clock() {
-	trap 'struck=yes' USR1
-	for _ in 1 2 3; do
-		sleep 0.1 || sleep 1 || exit # Some systems know whole seconds only.
-		kill -USR1 $$ || exit
-	done </dev/null >/dev/null 2>&1 &
-	clock=$!
-}
+# Also counts those that have just ended: more of them may come.
+has_connections() { ss -H -t -n state connected src "$source" | read -r _; }
 
-stop_clock() {
-	kill "$clock" 2>/dev/null || :
-}
-
-# Drops incoming packets for the address. If this script is killed, the kernel lifts the drop after two seconds, and the
-# next release removes the empty table. The hook is `input`, which only packets for this host pass. So the drop has no
-# effect once the address is gone.
+# The drop has no effect once the address is gone. If this script is killed, the kernel lifts it after two seconds.
 drop_incoming() {
-	table=
-	command -v nft >/dev/null || return 0
-	kind=ipv4_addr
-	packet=ip
-	[ "$family" = 4 ] || {
-		kind=ipv6_addr
-		packet=ip6
-	}
 	table=flip_release_$$
-	trap lift_drop EXIT
+	trap 'remove_tables </dev/null >/dev/null 2>&1 &' EXIT # The next owner waits for the end of this script.
 	trap 'exit 143' TERM
 	trap 'exit 130' INT
-	be_brief nft "add table inet $table
-		add set inet $table leaving { type $kind; flags timeout; }
+	briefly nft "add table inet $table
+		add set inet $table leaving { type ipv${family}_addr; flags timeout; }
 		add element inet $table leaving { $address timeout 2s }
 		add chain inet $table incoming { type filter hook input priority -300; }
-		add rule inet $table incoming $packet daddr @leaving drop" || [ -n "$struck" ] || table=
+		add rule inet $table incoming $header daddr @leaving drop"
 }
 
-# Lifts the drop in the background: the next owner waits for the end of this script.
-lift_drop() {
-	if [ -n "$table" ]; then
-		{
-			nft delete table inet "$table"
-			remove_stale_tables
-		} </dev/null >/dev/null 2>&1 &
-		table=
-	fi
-}
-
-# Removes the tables of scripts that were killed.
-remove_stale_tables() {
-	nft list tables inet | while read -r _ _ stale; do
-		case $stale in
-		flip_release_*) [ -d "/proc/${stale#flip_release_}" ] || nft delete table inet "$stale" ;;
-		esac
+# Removes the table of this script, and those of scripts that were killed.
+remove_tables() {
+	nft delete table inet "$table"
+	nft list tables inet | while read -r _ _ table; do
+		case $table in flip_release_*) [ -d "/proc/${table##*_}" ] || nft delete table inet "$table" ;; esac
 	done
 }
 
-# Resets the TCP connections of the address, which must still be there. Old kernels cannot do this; clients then time out.
-reset_connections() {
-	if command -v ss >/dev/null; then
-		case $family in
-		4) be_brief ss -H -t -K src "$address" ;;
-		*) be_brief ss -H -t -K src "[$address]" ;;
-		esac || :
-	fi
+# ---- This part is the same in ip_up and ip_down, so that each works as a single file.
+# A takeover waits for each process. So functions leave their results in variables: $(...) would cost a fork.
+
+warn() { printf '%s: %s\n' "$program" "$*" >&2; }
+
+fail() {
+	warn "$@"
+	exit 1
 }
 
-# Sets $held: the prefixes with which the address is on the interface. Fails if that cannot be found out.
-held_here() {
-	linux_has "$interface" || is_other_name || return 1
-	held_prefixes
+# Fails because the step $1 printed $problem.
+refused() {
+	case $system:$problem in
+	Linux:*'not permitted'*) problem="$problem; run the agent as root or give it CAP_NET_ADMIN" ;;
+	*'not permitted'* | *ermission*) problem="$problem; run the agent as root" ;;
+	esac
+	fail "cannot $1: $problem"
 }
 
-# Removes the address although the list lacks it. The kernel sends a long list in pieces, and may skip an address while
-# others are removed. Usually the address is really missing, so a refusal is no error. Starts one or two processes.
-delete_unlisted() {
-	warning=
-	if [ "$family" = 4 ] && [ "$prefix" != 32 ]; then
-		# ip_up may have left the subnet to another address.
-		ip -4 addr del "$address/32" dev "$interface" 2>/dev/null && return 0
-		keep_secondaries
-	fi
-	! ip "-$family" addr del "$address/$prefix" dev "$interface" 2>/dev/null || tell_warning
+# Sets $value from the agent's FLIP_CONFIG_$1. For a run by hand, finds a string or a number in the JSON.
+setting() {
+	eval "value=\${FLIP_CONFIG_$1-}"
+	[ -z "$value" ] || return 0
+	case $config in
+	*"\"$1\""[:[:space:]]*) value=${config#*"\"$1\""[:[:space:]]} ;;
+	esac
+	value=${value#"${value%%[!:[:space:]]*}"}
+	case $value in
+	\"*) value=${value#\"} && value=${value%%\"*} ;;
+	*) value=${value%%[!0-9a-z.-]*} ;;
+	esac
 }
 
-[ $# -ge 1 ] || fail "usage: ip_down ADDRESS[/PREFIX] CONFIG_JSON"
-config=${2-}
-read_datum "$1"
-read_interface
-find_tool
+# Whether $interface exists, and sets it to its main name. lo0 is the loopback of BSD. `ip link show dev NAME` is no test:
+# for an unknown name, the kernel loads a module of that name.
+find_interface() {
+	[ ! -d "/proc/sys/net/ipv4/conf/$interface" ] || return 0
+	links="$(ip -o link show 2>&1) " || cannot_list "$links"
+	case $links in
+	*": $interface"[:@]*) ;;
+	*" altname $interface"[\\[:space:]]*)
+		json=$(ip -j link show dev "$interface" 2>&1) || cannot_list "$json"
+		json=${json#*'"ifname":"'} && interface=${json%%\"*}
+		;;
+	*) [ "$interface" = lo0 ] && interface=lo ;;
+	esac
+}
 
-if [ $tool = ip ]; then
-	[ "$interface" != lo0 ] || linux_has lo0 || interface=lo
-	held_here || is_nowhere || no_json
-fi
+# Runs `ip -j "$@"`. Sets $json to its output, and $held to the prefixes in it.
+list() {
+	json=$(ip -j "-$family" "$@" 2>&1) || return 1
+	held='' rest=$json
+	while case $rest in *'"prefixlen":'*) ;; *) false ;; esac do
+		rest=${rest#*'"prefixlen":'} && rest=${rest# }
+		held="$held ${rest%%[!0-9]*}"
+	done
+}
 
-if [ $tool = ip ]; then
-	if [ -n "$held" ]; then
-		start_clock
-		drop_incoming
-		reset_connections
-		stop_clock
-		for each in $held; do
-			delete_prefix "$each"
-		done
-	elif linux_has "$interface"; then
-		delete_unlisted
-	fi
-	! linux_has "$interface" || change_routes del
-	change_rules del
-else
+list_here() { list addr show dev "$interface" to "$address"; }
+
+# Ends the script after `ip` printed the error $1. Only an `ip` without JSON is a reason for ifconfig, which lists less.
+cannot_list() {
+	problem="cannot list the addresses of $interface: \"ip -j\" said: ${1% }"
+	case $1 in
+	*'prefix is expected'*) fail "$no_address" ;;
+	*BusyBox* | *' is unknown'* | *'invalid option'* | *'unrecognized option'*) use_ifconfig "$problem; install iproute2" ;;
+	*) fail "$problem" ;;
+	esac
+}
+
+# Leaves all the rest to lib/ifconfig.sh. Fails with $1 if there is no ifconfig.
+use_ifconfig() {
+	command -v ifconfig >/dev/null || fail "$1"
+	case $0 in */*) library=${0%/*}/lib/ifconfig.sh ;; *) library=./lib/ifconfig.sh ;; esac
+	[ -r "$library" ] || fail "cannot read $library, which a host without iproute2 needs: copy it from flip's scripts"
 	# shellcheck source-path=SCRIPTDIR source=lib/ifconfig.sh
-	. "$here/lib/ifconfig.sh"
-	ifconfig_down
-fi
+	. "$library"
+	exit
+}
+
+# Runs the command after the prefix $1, which removes the address. Keeps the other addresses of its subnet: by default the
+# kernel removes them together with the first one.
+remove_with() {
+	promoted=1
+	[ "$family" = 6 ] || [ "$1" = 32 ] || for place in all "$interface"; do
+		switch=/proc/sys/net/ipv4/conf/$place/promote_secondaries
+		promoted=0 && read -r promoted <"$switch"
+		[ "$promoted" = 0 ] || break
+	done 2>/dev/null
+	[ "$promoted" != 0 ] || { echo 1 >"$switch" && promoted=1; } 2>/dev/null
+	shift
+	problem=$("$@" 2>&1) || return 1
+	[ "$promoted" != 0 ] ||
+		warn "other addresses of the subnet of $address may have left $interface with it: set net.ipv4.conf.$interface.promote_secondaries to 1"
+}
+
+remove() { remove_with "$1" ip "-$family" addr del "$address/$1" dev "$interface"; }
+
+# Runs `ip $1 $2` for each route or rule of an IPv4 address, and calls $3 after an error.
+for_each() {
+	setting "$1s"
+	while [ "$family" = 4 ] && [ -n "$value" ]; do
+		entry=${value%%,*} && value=${value#"$entry"} && value=${value#,}
+		problem=
+		for word in $entry; do # With other words, `ip` would load a program into the kernel.
+			case $word in
+			default | via | table | metric | onlink | from | to | priority) ;;
+			*[!0-9./]*) problem="\"$word\" is unknown: correct \"$1s\" in the config$of_system" ;;
+			esac
+		done
+		case $1:$entry in
+		route:*) words="$entry dev $interface src $address" ;;
+		*from* | *to*) words="priority 1000 $entry" ;;
+		*) words="priority 1000 from $address $entry" ;;
+		esac
+		# shellcheck disable=SC2086 # Several words.
+		{ [ -z "$problem" ] && problem=$(ip -4 "$1" "$2" $words 2>&1); } || "$3" "the $1 \"$entry\" of $address"
+	done
+}
+
+[ $# -ge 1 ] || fail "usage: $program ADDRESS[/PREFIX] CONFIG_JSON"
+address=${1%%/*} config=${2-} system=Linux of_system=${FLIP_SYSTEM:+" of system \"$FLIP_SYSTEM\""}
+no_address="\"$1\" is not an IPv4 or IPv6 address: correct it in the system's \"data\""
+case .$address. in # Refuses what `ip` would read as another address. It finds the other mistakes itself.
+*[!0-9A-Fa-f:.]*) fail "$no_address" ;;
+.::[Ff][Ff][Ff][Ff]:*.*.) fail "\"$1\" is an IPv4 address written as IPv6: write ${address##*:} in the system's \"data\"" ;;
+*:*) family=6 single=128 ;;
+*[!0-9.]* | *..* | *.0[0-9]*) fail "$no_address" ;;
+.*.*.*.*.) family=4 single=32 ;;
+*) fail "$no_address" ;;
+esac
+setting prefix
+case $1 in */*) prefix=${1#*/} ;; *) prefix=${value:-$single} ;; esac
+case $prefix in '' | *[!0-9]* | ????* | 0*) false ;; *) [ "$prefix" -le "$single" ] ;; esac ||
+	fail "\"$prefix\" is not a prefix of the address $address: it must be 1 to $single, in \"data\" or as \"prefix\" in the config"
+setting interface
+case $value in
+'') fail "no interface is given: add \"interface\" to the config$of_system" ;;
+-* | */* | *[[:space:]]* | . | .. | all | default | ????????????????*)
+	fail "\"$value\" cannot be an interface: correct \"interface\" in the config$of_system"
+	;;
+esac
+interface=$value
+command -v ip >/dev/null || command -v ifconfig >/dev/null || PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin
+{ command -v ip >/dev/null && [ -d /proc/self ]; } || use_ifconfig "this host has neither ip nor ifconfig: install iproute2"
+main

@@ -1,125 +1,256 @@
 #!/bin/sh
 # Acquires an address: ip_up ADDRESS[/PREFIX] CONFIG_JSON
 #
-# The config names the interface, and may name a prefix. The variables FLIP_CONFIG_interface and FLIP_CONFIG_prefix win.
-# A second run changes nothing. The address is announced in the background, so that no takeover waits for that.
-# Exit 0: the address is on the interface, with one prefix. Otherwise one line says what is wrong.
-set -u
-
+#   ip_up.sh 10.0.0.50 '{"interface": "eth0"}'
+#
+# Exit 0: the address is on the interface, with one prefix. Otherwise one line says what is wrong. A second run changes nothing.
+# Copy this file and change `main`. It needs only iproute2. Other hosts also need lib/ifconfig.sh.
+set -uf
 program=ip_up
-case $0 in
-*/*) here=${0%/*} ;;
-*) here=. ;;
-esac
-[ -r "$here/lib/addresses.sh" ] || {
-	echo "$program: cannot read $here/lib/addresses.sh: keep the folder lib beside this script" >&2
-	exit 1
-}
-# shellcheck source-path=SCRIPTDIR source=lib/addresses.sh
-. "$here/lib/addresses.sh"
-# shellcheck source-path=SCRIPTDIR source=lib/announce.sh
-. "$here/lib/announce.sh"
 
-# Leaves the subnet of an IPv4 address to another address of this host, if there is one: sets $prefix to 32. Otherwise the
-# host's own connections may come from the address that moves, after a restart of the network. What flip brings is marked as
-# `deprecated`, and does not count, because it may leave. Starts one process.
-leave_subnet() {
-	json=$(ip -j -4 addr show dev "$interface" to "$address/$prefix" -deprecated 2>&1) || return 0
-	case $json in
-	*"\"local\":\"$address\""*) return 0 ;; # Somebody set it by hand, and others may rely on its subnet.
-	esac
-	read_held
-	for other in $held; do
-		[ "$other" -gt "$prefix" ] || prefix=$single
-	done
+main() {
+	find_interface || no_interface
+	choose_options
+	add_at_once || add_step_by_step
+	for_each route prepend not_added
+	for_each rule add not_added
+	announce
 }
 
-# The usual case, with one process. Fails if the address has another prefix there, or if the kernel marks it unusable.
-take_at_once() {
-	is_plain_name || return 1
-	json=$(
-		ip -j "-$family" -batch - 2>&1 <<-END
-			addr show dev $interface to $address
-			addr replace $address/$prefix dev $interface $how
-		END
-	) || return 1
-	read_held
-	! is_unusable || return 1
-	for other in $held; do
-		[ "$other" = "$prefix" ] || return 1
-	done
+no_interface() {
+	fail "this host has no interface \"$interface\": correct \"interface\" in the config$of_system (or for this server alone, in servers.${FLIP_SERVER:-ID}.config)"
 }
 
-# Whether duplicate address detection failed, or still runs. Replacing such an address does not make it usable.
-is_unusable() {
-	case $json in
-	*'"dadfailed"'* | *'"tentative"'*) ;;
-	*) return 1 ;;
-	esac
+not_added() {
+	case $problem in *'File exists'*) ;; *) refused "add $1 to $interface" ;; esac
 }
 
-# The slow way, step by step: removes other prefixes first, and reports what fails.
-take() {
-	stale=
-	! is_unusable || stale=yes
-	for other in $held; do
-		if [ "$other" != "$prefix" ] || [ -n "$stale" ]; then
-			delete_prefix "$other"
-		fi
-	done
-	# shellcheck disable=SC2086 # Two words.
-	problem=$(ip "-$family" addr replace "$address/$prefix" dev "$interface" $how 2>&1) || {
-		linux_has "$interface" || no_interface
-		fail "cannot add $address/$prefix to $interface: $problem$(advice "$problem")"
-	}
-}
-
-# Adds noprefixroute, scope and label to $how.
-add_options() {
+# Sets $options for `ip addr`.
+choose_options() {
+	options=
+	setting source
+	[ "$value" = true ] || avoid_being_source
 	setting noprefixroute
-	[ "$value" != true ] || how="noprefixroute $how"
-	[ "$family" = 4 ] || return 0
-	for option in scope label; do
+	[ "$value" != true ] || options="noprefixroute $options"
+	[ "$family" = 4 ] || options="nodad $options" # No takeover can wait for that test: the quorum has decided.
+	[ "$family" = 6 ] || for option in scope label; do
 		setting $option
-		case $value in
+		case $option:$value in
 		*[!0-9A-Za-z_.:-]*) fail "\"$value\" is no $option: correct it in the config$of_system" ;;
-		?*)
-			# Programs take the first part of a label for an interface. The kernel loads a module for an unknown one.
-			[ "$option" != label ] || value=$(printf %.15s "$interface:${value##*:}")
-			how="$option $value $how"
-			;;
+		scope:?*) options="scope $value $options" ;;
+		label:?*) options="label $(printf %.15s "$interface:${value##*:}") $options" ;; # Programs take it for an interface.
 		esac
 	done
 }
 
-[ $# -ge 1 ] || fail "usage: ip_up ADDRESS[/PREFIX] CONFIG_JSON"
-config=${2-}
-read_datum "$1"
-read_interface
-find_tool
-# An IPv6 address that is never preferred is not the source of the host's own connections, which would break when it moves.
-setting source
-is_source=$value
-how='preferred_lft 0'
-[ "$is_source" != true ] || how=
-# No takeover can wait for duplicate address detection: the quorum has decided.
-[ "$family" = 4 ] || how="nodad $how"
+# The host's own connections must not come from an address that moves. IPv6 avoids a deprecated one. IPv4 gets the prefix
+# 32, if an address that stays has the subnet.
+avoid_being_source() {
+	options='preferred_lft 0'
+	[ "$family" = 4 ] && [ "$prefix" != 32 ] && list addr show dev "$interface" to "$address/$prefix" -deprecated || return 0
+	case $json in *"\"local\":\"$address\""*) return 0 ;; esac # It was set by hand, and others may rely on its subnet.
+	for other in $held; do
+		[ "$other" -gt "$prefix" ] || prefix=32
+	done
+}
 
-if [ $tool = ip ]; then
-	[ "$interface" != lo0 ] || linux_has lo0 || interface=lo
-	linux_has "$interface" || is_other_name || no_interface
-	add_options
-	announce_when_there
-	[ "$family" = 6 ] || [ "$prefix" = $single ] || [ "$is_source" = true ] || leave_subnet
-	take_at_once || if held_prefixes; then take; else no_json; fi
-	change_routes prepend
-	change_rules add
-fi
+# The usual case, with one process. Fails if the address was there before.
+add_at_once() {
+	case $interface in *[!0-9A-Za-z_.:@-]*) return 1 ;; esac # A batch knows quotes and comments.
+	list -batch - <<-END && [ -z "$held" ]
+		addr show dev $interface to $address
+		addr replace $address/$prefix dev $interface $options
+	END
+}
 
-if [ $tool = ifconfig ]; then
+# First removes the address where it has another prefix, or is unusable.
+add_step_by_step() {
+	list_here || cannot_list "$json"
+	for other in $held; do
+		case $other:$json in *'"dadfailed"'* | *'"tentative"'*) ;; "$prefix":*) continue ;; esac
+		remove "$other" || refused "remove $address/$other from $interface"
+	done
+	# shellcheck disable=SC2086 # Several words.
+	problem=$(ip "-$family" addr replace "$address/$prefix" dev "$interface" $options 2>&1) ||
+		refused "add $address/$prefix to $interface"
+}
+
+# Tells the neighbours five times in three seconds, in the background. An agent that sets FLIP_ANNOUNCED does that itself,
+# and so do the kernels of other systems.
+announce() {
+	[ -z "${FLIP_ANNOUNCED-}" ] && [ "$interface" != lo ] && [ "$system" = Linux ] || return 0
+	silent="nothing here can announce $address on $interface, so neighbours may take minutes to find it"
+	case $family in 4) tool=arping package=iputils-arping ;; *) tool=ndptool package=libndp-tools ;; esac
+	forwards=0 && read -r forwards 2>/dev/null <"/proc/sys/net/ipv6/conf/$interface/forwarding"
+	if ! command -v $tool >/dev/null; then
+		warn "$silent: install $package"
+	elif [ "$family" = 6 ] && [ "$forwards" != 0 ]; then
+		warn "$silent: ndptool would tell them that this host is no router"
+	else
+		for pause in 0 0.3 0.6 1 1.1; do
+			sleep $pause
+			! list_here || [ -n "$held" ] || exit
+			error=$(announce_once 2>&1) || logger -t flip "cannot announce $address on $interface: $error" &
+		done </dev/null >/dev/null 2>&1 &
+	fi
+}
+
+# Some routers believe only a request of ARP, and some only a reply.
+announce_once() {
+	if [ "$family" = 6 ]; then
+		ndptool -t na -U -i "$interface" -T "$address" send
+	elif case $(arping -h 2>&1) in *Habets*) ;; *) false ;; esac then # This arping fails when nobody answers.
+		arping -U -c 1 -i "$interface" -S "$address" "$address" &
+		arping -U -P -c 1 -i "$interface" -S "$address" "$address" || :
+	else
+		arping -A -c 1 -w 1 -I "$interface" -s "$address" "$address" 2>/dev/null &
+		arping -U -c 1 -w 1 -I "$interface" -s "$address" "$address"
+	fi
+}
+
+# ---- This part is the same in ip_up and ip_down, so that each works as a single file.
+# A takeover waits for each process. So functions leave their results in variables: $(...) would cost a fork.
+
+warn() { printf '%s: %s\n' "$program" "$*" >&2; }
+
+fail() {
+	warn "$@"
+	exit 1
+}
+
+# Fails because the step $1 printed $problem.
+refused() {
+	case $system:$problem in
+	Linux:*'not permitted'*) problem="$problem; run the agent as root or give it CAP_NET_ADMIN" ;;
+	*'not permitted'* | *ermission*) problem="$problem; run the agent as root" ;;
+	esac
+	fail "cannot $1: $problem"
+}
+
+# Sets $value from the agent's FLIP_CONFIG_$1. For a run by hand, finds a string or a number in the JSON.
+setting() {
+	eval "value=\${FLIP_CONFIG_$1-}"
+	[ -z "$value" ] || return 0
+	case $config in
+	*"\"$1\""[:[:space:]]*) value=${config#*"\"$1\""[:[:space:]]} ;;
+	esac
+	value=${value#"${value%%[!:[:space:]]*}"}
+	case $value in
+	\"*) value=${value#\"} && value=${value%%\"*} ;;
+	*) value=${value%%[!0-9a-z.-]*} ;;
+	esac
+}
+
+# Whether $interface exists, and sets it to its main name. lo0 is the loopback of BSD. `ip link show dev NAME` is no test:
+# for an unknown name, the kernel loads a module of that name.
+find_interface() {
+	[ ! -d "/proc/sys/net/ipv4/conf/$interface" ] || return 0
+	links="$(ip -o link show 2>&1) " || cannot_list "$links"
+	case $links in
+	*": $interface"[:@]*) ;;
+	*" altname $interface"[\\[:space:]]*)
+		json=$(ip -j link show dev "$interface" 2>&1) || cannot_list "$json"
+		json=${json#*'"ifname":"'} && interface=${json%%\"*}
+		;;
+	*) [ "$interface" = lo0 ] && interface=lo ;;
+	esac
+}
+
+# Runs `ip -j "$@"`. Sets $json to its output, and $held to the prefixes in it.
+list() {
+	json=$(ip -j "-$family" "$@" 2>&1) || return 1
+	held='' rest=$json
+	while case $rest in *'"prefixlen":'*) ;; *) false ;; esac do
+		rest=${rest#*'"prefixlen":'} && rest=${rest# }
+		held="$held ${rest%%[!0-9]*}"
+	done
+}
+
+list_here() { list addr show dev "$interface" to "$address"; }
+
+# Ends the script after `ip` printed the error $1. Only an `ip` without JSON is a reason for ifconfig, which lists less.
+cannot_list() {
+	problem="cannot list the addresses of $interface: \"ip -j\" said: ${1% }"
+	case $1 in
+	*'prefix is expected'*) fail "$no_address" ;;
+	*BusyBox* | *' is unknown'* | *'invalid option'* | *'unrecognized option'*) use_ifconfig "$problem; install iproute2" ;;
+	*) fail "$problem" ;;
+	esac
+}
+
+# Leaves all the rest to lib/ifconfig.sh. Fails with $1 if there is no ifconfig.
+use_ifconfig() {
+	command -v ifconfig >/dev/null || fail "$1"
+	case $0 in */*) library=${0%/*}/lib/ifconfig.sh ;; *) library=./lib/ifconfig.sh ;; esac
+	[ -r "$library" ] || fail "cannot read $library, which a host without iproute2 needs: copy it from flip's scripts"
 	# shellcheck source-path=SCRIPTDIR source=lib/ifconfig.sh
-	. "$here/lib/ifconfig.sh"
-	ifconfig_up
-fi
+	. "$library"
+	exit
+}
 
-[ -n "$announced" ] || announce
+# Runs the command after the prefix $1, which removes the address. Keeps the other addresses of its subnet: by default the
+# kernel removes them together with the first one.
+remove_with() {
+	promoted=1
+	[ "$family" = 6 ] || [ "$1" = 32 ] || for place in all "$interface"; do
+		switch=/proc/sys/net/ipv4/conf/$place/promote_secondaries
+		promoted=0 && read -r promoted <"$switch"
+		[ "$promoted" = 0 ] || break
+	done 2>/dev/null
+	[ "$promoted" != 0 ] || { echo 1 >"$switch" && promoted=1; } 2>/dev/null
+	shift
+	problem=$("$@" 2>&1) || return 1
+	[ "$promoted" != 0 ] ||
+		warn "other addresses of the subnet of $address may have left $interface with it: set net.ipv4.conf.$interface.promote_secondaries to 1"
+}
+
+remove() { remove_with "$1" ip "-$family" addr del "$address/$1" dev "$interface"; }
+
+# Runs `ip $1 $2` for each route or rule of an IPv4 address, and calls $3 after an error.
+for_each() {
+	setting "$1s"
+	while [ "$family" = 4 ] && [ -n "$value" ]; do
+		entry=${value%%,*} && value=${value#"$entry"} && value=${value#,}
+		problem=
+		for word in $entry; do # With other words, `ip` would load a program into the kernel.
+			case $word in
+			default | via | table | metric | onlink | from | to | priority) ;;
+			*[!0-9./]*) problem="\"$word\" is unknown: correct \"$1s\" in the config$of_system" ;;
+			esac
+		done
+		case $1:$entry in
+		route:*) words="$entry dev $interface src $address" ;;
+		*from* | *to*) words="priority 1000 $entry" ;;
+		*) words="priority 1000 from $address $entry" ;;
+		esac
+		# shellcheck disable=SC2086 # Several words.
+		{ [ -z "$problem" ] && problem=$(ip -4 "$1" "$2" $words 2>&1); } || "$3" "the $1 \"$entry\" of $address"
+	done
+}
+
+[ $# -ge 1 ] || fail "usage: $program ADDRESS[/PREFIX] CONFIG_JSON"
+address=${1%%/*} config=${2-} system=Linux of_system=${FLIP_SYSTEM:+" of system \"$FLIP_SYSTEM\""}
+no_address="\"$1\" is not an IPv4 or IPv6 address: correct it in the system's \"data\""
+case .$address. in # Refuses what `ip` would read as another address. It finds the other mistakes itself.
+*[!0-9A-Fa-f:.]*) fail "$no_address" ;;
+.::[Ff][Ff][Ff][Ff]:*.*.) fail "\"$1\" is an IPv4 address written as IPv6: write ${address##*:} in the system's \"data\"" ;;
+*:*) family=6 single=128 ;;
+*[!0-9.]* | *..* | *.0[0-9]*) fail "$no_address" ;;
+.*.*.*.*.) family=4 single=32 ;;
+*) fail "$no_address" ;;
+esac
+setting prefix
+case $1 in */*) prefix=${1#*/} ;; *) prefix=${value:-$single} ;; esac
+case $prefix in '' | *[!0-9]* | ????* | 0*) false ;; *) [ "$prefix" -le "$single" ] ;; esac ||
+	fail "\"$prefix\" is not a prefix of the address $address: it must be 1 to $single, in \"data\" or as \"prefix\" in the config"
+setting interface
+case $value in
+'') fail "no interface is given: add \"interface\" to the config$of_system" ;;
+-* | */* | *[[:space:]]* | . | .. | all | default | ????????????????*)
+	fail "\"$value\" cannot be an interface: correct \"interface\" in the config$of_system"
+	;;
+esac
+interface=$value
+command -v ip >/dev/null || command -v ifconfig >/dev/null || PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin
+{ command -v ip >/dev/null && [ -d /proc/self ]; } || use_ifconfig "this host has neither ip nor ifconfig: install iproute2"
+main

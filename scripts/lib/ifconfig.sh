@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Addresses on hosts without `ip`: Linux with net-tools or BusyBox, the BSDs, macOS, illumos. Sourced only there.
+# Addresses on hosts without `ip`: Linux with net-tools or BusyBox, the BSDs, macOS, illumos. ip_up and ip_down end here.
 #
 # ifconfig has no output for programs. Two things are read: the first word of each line that names an interface, and the
 # words after inet and inet6, in the three forms that exist.
@@ -9,7 +9,6 @@
 #   $labels     LABEL/PREFIX for each place where the address is on the interface,
 #   $elsewhere  another interface that has the address.
 ifconfig_read() {
-	system=${system:-$(uname -s)}
 	listing=$(LC_ALL=C ifconfig -a 2>&1) || fail "cannot list the interfaces: ifconfig -a said: $listing"
 	if [ "$interface" = lo0 ] && [ "$system" = Linux ]; then
 		case $newline$listing in
@@ -177,7 +176,7 @@ ifconfig_up() {
 		SunOS) problem=$(ifconfig "$interface" inet6 addif "$address/$prefix" up 2>&1) ;;
 		*) problem=$(ifconfig "$interface" inet6 "$address" prefixlen "$prefix" alias 2>&1) ;;
 		esac
-	fi || fail "cannot add $address/$prefix to $interface: $problem$(advice "$problem")"
+	fi || refused "add $address/$prefix to $interface"
 }
 
 ifconfig_down() {
@@ -186,7 +185,7 @@ ifconfig_down() {
 	for each in $labels; do
 		ifconfig_remove "${each%/*}" "${each##*/}"
 	done
-	# Linux lists IPv6 addresses in pieces, and may skip one: see delete_unlisted in ip_down.sh.
+	# Linux lists IPv6 addresses in pieces, and may skip one: see main in ip_down.sh.
 	if [ "$system$family" = Linux6 ] && [ -n "$present" ] && [ -z "$labels" ]; then
 		ifconfig "$interface" del "$address/$prefix" >/dev/null 2>&1 || :
 	fi
@@ -194,13 +193,11 @@ ifconfig_down() {
 
 # Removes the address with the prefix $2 from the label $1.
 ifconfig_remove() {
-	warning=
 	case $system$family in
 	Linux4)
-		[ "$2" = 32 ] || keep_secondaries
 		case $1 in
-		*:*) problem=$(ifconfig "$1" down 2>&1) ;;
-		*) problem=$(ifconfig "$1" 0.0.0.0 2>&1) ;;
+		*:*) remove_with "$2" ifconfig "$1" down ;;
+		*) remove_with "$2" ifconfig "$1" 0.0.0.0 ;;
 		esac
 		;;
 	Linux6) problem=$(ifconfig "$interface" del "$address/$2" 2>&1) ;;
@@ -208,13 +205,26 @@ ifconfig_remove() {
 	SunOS6) problem=$(ifconfig "$interface" inet6 removeif "$address" 2>&1) ;;
 	*4) problem=$(ifconfig "$interface" inet "$address" -alias 2>&1) ;;
 	*6) problem=$(ifconfig "$interface" inet6 "$address" -alias 2>&1) ;;
-	esac && {
-		tell_warning
-		return 0
-	}
+	esac && return 0
 	ifconfig_read
-	[ -n "$present" ] || [ -z "$elsewhere" ] || still_on "$elsewhere"
+	[ -n "$present" ] || [ -z "$elsewhere" ] || refused "remove $address/$2 from $interface"
 	case " $labels " in
-	*" $1/$2 "*) fail "cannot remove $address/$2 from $interface: $problem$(advice "$problem")" ;;
+	*" $1/$2 "*) refused "remove $address/$2 from $interface" ;;
 	esac
 }
+
+# Rewrites an IPv6 address that ends like an IPv4 address (RFC 4291, section 2.2) as ifconfig lists it.
+case $address in
+*:*.*.*.*)
+	IFS=.
+	# shellcheck disable=SC2086 # Split on purpose.
+	set -- ${address##*:}
+	unset IFS
+	address=${address%:*}:$(printf '%x:%x' $(($1 * 256 + $2)) $(($3 * 256 + $4)))
+	;;
+esac
+system=$(uname -s)
+case $program in
+ip_up) ifconfig_up && announce ;;
+*) ifconfig_down ;;
+esac

@@ -2,20 +2,13 @@ package flip.agent.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The agent, the scripts and the driver read the same texts as the same addresses. */
+/** Texts that are addresses, and texts that are not. */
 class IpAddressTest {
-    private static final String LIB =
-            Path.of(System.getProperty("flip.repository", ".."), "scripts/lib")
-                    .toAbsolutePath()
-                    .toString();
 
     @ParameterizedTest
     @CsvSource({
@@ -28,10 +21,8 @@ class IpAddressTest {
         "2001:db8:1:2:3:4:255.255.0.0, 2001:db8:1:2:3:4:ffff:0",
         "::1:10.0.0.50, ::1:a00:32"
     })
-    void allReadTheSameAddress(String text, String canonical) {
+    void eachSpellingIsRead(String text, String canonical) {
         assertThat(IpAddress.parseVirtual(text).map(IpAddress::toString)).contains(canonical);
-        assertThat(readByScripts(text).map(HostSyntax::canonical)).contains(canonical);
-        assertThat(readByDriver(text).map(HostSyntax::canonical)).contains(canonical);
     }
 
     @ParameterizedTest
@@ -53,16 +44,13 @@ class IpAddressTest {
                 "[2001:db8::1]",
                 "fe80::1%lo"
             })
-    void allRefuseTheSameTexts(String text) {
+    void otherTextsAreRefused(String text) {
         assertThat(IpAddress.parseVirtual(text)).isEmpty();
-        assertThat(readByScripts(text)).isEmpty();
-        assertThat(readByDriver(text)).isEmpty();
     }
 
     @Test
     void anIpv4AddressWrittenAsIpv6IsNoVirtualAddress() {
         assertThat(IpAddress.parseVirtual("::ffff:10.0.0.50")).isEmpty();
-        assertThat(readByScripts("::ffff:10.0.0.50")).isEmpty();
     }
 
     @Test
@@ -70,21 +58,5 @@ class IpAddressTest {
         assertThat(IpAddress.parse("FE80::01%absent0").orElseThrow())
                 .hasToString("fe80::1%absent0");
         assertThat(IpAddress.parse("10.0.0.1%eth0")).isEmpty();
-    }
-
-    private static Optional<String> readByScripts(String text) {
-        return output(
-                "sh", "-c", ". \"$0/addresses.sh\"; read_datum \"$1\"; echo $address", LIB, text);
-    }
-
-    private static Optional<String> readByDriver(String text) {
-        String code =
-                "print Flip::Place->read_datum('ip', shift, '{\"interface\":\"lo\"}')->{address}";
-        return output("perl", "-I", LIB, "-MFlip::Place", "-e", code, text);
-    }
-
-    private static Optional<String> output(String... command) {
-        ProcessLauncher.Result result = ProcessLauncher.run(List.of(command));
-        return result.isOk() ? Optional.of(result.output().strip()) : Optional.empty();
     }
 }

@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,25 @@ class AddressScriptsTest {
         assertThat(hosts.addresses("v0")).isEmpty();
         assertSilentSuccess(hosts.down(given, ON_V0));
         assertThat(hosts.addresses("v0")).isEmpty();
+    }
+
+    @Test
+    void anIpv6AddressMayEndLikeAnIpv4Address() throws IOException {
+        assertSilentSuccess(hosts.up("2001:db8:77::10.0.0.50", ON_V0));
+        assertThat(hosts.addresses("v0")).containsExactly("2001:db8:77::a00:32/128");
+    }
+
+    @Test
+    void aCopyOfOneFileWorks(@TempDir Path folder) throws IOException {
+        String config = "{\"interface\":\"lo0\"}";
+        Path up = Files.copy(TwoHosts.script("ip_up.sh"), folder.resolve("take"));
+        Path down = Files.copy(TwoHosts.script("ip_down.sh"), folder.resolve("drop"));
+
+        assertSilentSuccess(hosts.in(Map.of(), List.of("sh", up.toString(), "10.9.0.9", config)));
+        assertThat(hosts.addresses("lo")).containsExactly("10.9.0.9/32");
+
+        assertSilentSuccess(hosts.in(Map.of(), List.of("sh", down.toString(), "10.9.0.9", config)));
+        assertThat(hosts.addresses("lo")).isEmpty();
     }
 
     @Test

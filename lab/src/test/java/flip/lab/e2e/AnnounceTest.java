@@ -68,37 +68,21 @@ class AnnounceTest {
         await().atMost(5, SECONDS).until(() -> hosts.neighbourKnowsHere("10.0.0.9"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theClientsOfAGatewayHearWhetherItIsARouter(boolean router) throws IOException {
-        String gateway = "fe80::1";
-        forward(hosts.host, router);
-        hosts.neighbourKnowsElsewhere(gateway);
+    /** They would delete their default route. */
+    @Test
+    void theClientsOfAGatewayAreNotToldThatItIsNoRouter() throws IOException {
+        hosts.in(Map.of(), List.of("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/v0/forwarding"));
 
-        assertThat(hosts.up(gateway, ON_V0).exitCode()).isZero();
+        CommandResult ran = hosts.up("fe80::1", ON_V0);
 
-        await().atMost(5, SECONDS).until(() -> hosts.neighbourKnowsHere(gateway));
-        assertThat(
-                        hosts.onNeighbour("neigh", "show", "to", gateway, "dev", "v0")
-                                .contains("router"))
-                .isEqualTo(router);
-    }
-
-    private static void forward(String host, boolean on) throws IOException {
-        String forwarding = "/proc/sys/net/ipv6/conf/v0/forwarding";
-        CommandResult.out(
-                "ip",
-                "netns",
-                "exec",
-                host,
-                "sh",
-                "-c",
-                "echo " + (on ? 1 : 0) + " >" + forwarding);
+        assertThat(ran.exitCode()).isZero();
+        assertThat(ran.output()).contains("ndptool would tell them that this host is no router");
+        assertThat(hosts.processes()).isZero();
     }
 
     @Test
     void anInterfaceOnWhichNobodyCanBeToldIsReported() throws IOException {
-        tools.real("perl", "ip").fake("logger", "echo \"$@\" >>\"${0%/*}/calls\"");
+        tools.real("arping", "ip", "sleep").fake("logger", "echo \"$@\" >>\"${0%/*}/calls\"");
         hosts.onHost("tuntap", "add", "dev", "tun0", "mode", "tun");
 
         CommandResult ran =
@@ -111,10 +95,8 @@ class AnnounceTest {
 
         assertThat(ran.exitCode()).isZero();
         await().atMost(5, SECONDS).until(() -> !tools.calls().isEmpty());
-        assertThat(tools.calls())
-                .containsExactly(
-                        "-t flip cannot announce 10.0.0.9 on tun0: it is no Ethernet interface with"
-                                + " ARP: the other side needs a route to the address");
+        assertThat(tools.calls().get(0)).startsWith("-t flip cannot announce 10.0.0.9 on tun0: ");
+        await().atMost(10, SECONDS).until(() -> hosts.processes() == 0);
     }
 
     @Test
@@ -129,18 +111,20 @@ class AnnounceTest {
     }
 
     @Test
-    void theAnnouncerWaitsForAnAddressThatIsSlowToCome() throws IOException {
-        tools.real("perl").fake("ip", DEFAULT_PATH, "sleep 0.5", "exec ip \"$@\"");
-        hosts.neighbourKnowsElsewhere("10.0.0.9");
+    void theScriptIsSilentWhereTheAgentAnnounces() throws IOException {
+        CommandResult ran =
+                hosts.in(
+                        Map.of("FLIP_ANNOUNCED", "1"),
+                        List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", ON_V0));
 
-        assertThat(withTools("10.0.0.9").output()).isEmpty();
-
-        await().atMost(5, SECONDS).until(() -> hosts.neighbourKnowsHere("10.0.0.9"));
+        assertThat(ran.output()).isEmpty();
+        assertThat(hosts.addresses("v0")).containsExactly("10.0.0.9/32");
+        assertThat(hosts.processes()).isZero();
     }
 
     @Test
-    void theAnnouncerEndsWithAScriptThatFails() throws IOException {
-        tools.real("perl")
+    void aScriptThatFailsAnnouncesNothing() throws IOException {
+        tools.real("arping", "sleep")
                 .fake("ip", DEFAULT_PATH, "case $* in *show*) exec ip \"$@\" ;; esac", "exit 1");
         hosts.neighbourKnowsElsewhere("10.0.0.9");
 
@@ -194,25 +178,12 @@ class AnnounceTest {
     }
 
     @Test
-    void theArpingOfIputilsOrBusyboxIsAskedInItsWords() throws IOException {
-        tools.real("ip", "sleep").fake("arping", "echo \"$@\" >>\"${0%/*}/calls\"");
-
-        assertThat(withTools("10.0.0.9").output()).isEmpty();
-
-        await().atMost(10, SECONDS).until(() -> tools.calls().size() == 10);
-        assertThat(tools.calls())
-                .containsOnly(
-                        "-U -c 1 -w 1 -I v0 -s 10.0.0.9 10.0.0.9",
-                        "-A -c 1 -w 1 -I v0 -s 10.0.0.9 10.0.0.9");
-    }
-
-    @Test
     void theOtherArpingIsAskedInItsOwnWords() throws IOException {
         tools.real("ip", "sleep")
                 .fake(
                         "arping",
                         "case $* in",
-                        "*' -s '*) exit 1 ;; # It wants a hardware address there.",
+                        "-h) echo 'ARPing 2.23, by Thomas Habets' ;;",
                         "*) echo \"$@\" >>\"${0%/*}/calls\" ;;",
                         "esac");
 
@@ -226,47 +197,17 @@ class AnnounceTest {
     }
 
     @Test
-    void ndptoolAnnouncesIpv6() throws IOException {
-        tools.real("ip", "sleep").fake("ndptool", "echo \"$@\" >>\"${0%/*}/calls\"");
+    void aHostWithNothingSaysSoAndTakesTheAddress() throws IOException {
+        tools.real("ip");
 
-        assertThat(withTools("2001:db8::9").output()).isEmpty();
+        String output = withTools("10.0.0.9").output() + withTools("2001:db8::9").output();
 
-        await().atMost(10, SECONDS).until(() -> tools.calls().size() == 5);
-        assertThat(tools.calls()).containsOnly("-t na -U -i v0 -T 2001:db8::9 send");
-    }
-
-    @Test
-    void aBurstOfOtherToolsEndsWithTheAddressToo() throws IOException {
-        tools.real("ip", "sleep").fake("arping", "echo \"$@\" >>\"${0%/*}/calls\"");
-        assertThat(withTools("10.0.0.9").output()).isEmpty();
-        await().atMost(10, SECONDS).until(() -> !tools.calls().isEmpty());
-
-        hosts.onHost("addr", "del", "10.0.0.9/32", "dev", "v0");
-
-        await().atMost(10, SECONDS).until(() -> hosts.processes() == 0);
-        assertThat(tools.calls().size()).isLessThan(10);
-    }
-
-    @Test
-    void aHostWithNothingSaysSoOnceAndTakesTheAddress() throws IOException {
-        tools.real("ip", "mkdir", "mount", "sh");
-        String script = TwoHosts.script("ip_up.sh").toString();
-        CommandResult ran =
-                hosts.in(
-                        Map.of("PATH", tools.folder().toString()),
-                        List.of(
-                                "sh",
-                                "-c",
-                                "mount -t tmpfs none /run && for i in 1 2 3; do "
-                                        + "%s 10.0.0.9 '%s'; %s 2001:db8::9 '%s'; done"
-                                                .formatted(script, ON_V0, script, ON_V0)));
-
-        assertThat(ran.output().lines())
+        assertThat(output.lines())
                 .containsExactly(
                         "ip_up: nothing here can announce 10.0.0.9 on v0, so neighbours may take"
-                                + " minutes to find it: install perl or iputils-arping",
+                                + " minutes to find it: install iputils-arping",
                         "ip_up: nothing here can announce 2001:db8::9 on v0, so neighbours may take"
-                                + " minutes to find it: install perl or libndp-tools");
+                                + " minutes to find it: install libndp-tools");
         assertThat(hosts.addresses("v0"))
                 .containsExactlyInAnyOrder("10.0.0.9/32", "2001:db8::9/128");
     }

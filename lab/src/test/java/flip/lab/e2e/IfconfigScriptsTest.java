@@ -57,6 +57,7 @@ class IfconfigScriptsTest {
         "10.0.0.9, eth0:0a000009 10.0.0.9 netmask 255.255.255.255 up",
         "10.0.0.9/20, eth0:0a000009 10.0.0.9 netmask 255.255.240.0 up",
         "2001:db8::9, eth0 add 2001:db8::9/128",
+        "2001:db8::10.0.0.50, eth0 add 2001:db8::a00:32/128",
     })
     void netToolsTakeAnAddressAsAnAlias(String datum, String call) throws IOException {
         host("Linux", NET_TOOLS);

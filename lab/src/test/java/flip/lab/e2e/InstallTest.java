@@ -57,7 +57,7 @@ class InstallTest {
         assertThat(valid.said()).doesNotContain("warning");
         assertThat(root.resolve("var")).doesNotExist();
         assertThat(root.resolve("usr/share/flip/scripts/ip_up.sh")).isExecutable();
-        assertThat(root.resolve("usr/share/flip/scripts/lib/addresses.sh")).exists();
+        assertThat(root.resolve("usr/share/flip/scripts/lib/ifconfig.sh")).exists();
         assertThat(root.resolve("usr/lib/flip/lib/flip.classlist")).isNotEmptyFile();
         assertThat(root.resolve("usr/lib/flip/bin/class-archive")).isExecutable();
         assertThat(root.resolve("usr/lib/flip/pom.xml")).doesNotExist();

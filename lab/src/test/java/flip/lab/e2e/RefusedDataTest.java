@@ -3,15 +3,30 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Input that ip_up and ip_down refuse before they touch anything. */
 class RefusedDataTest {
-    private static final String ON_V0 = "{\"interface\":\"v0\"}";
+    private static final String ON_LO = "{\"interface\":\"lo\"}";
+
+    private final Path folder;
+
+    /** The scripts run on this machine, so their ip can only list. */
+    RefusedDataTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        new Tools(folder)
+                .fake(
+                        "ip",
+                        "PATH=" + CommandResult.usualPath(),
+                        "case $* in *show*) exec ip \"$@\" ;; esac",
+                        "exit 1");
+    }
 
     @ParameterizedTest
     @ValueSource(
@@ -33,6 +48,11 @@ class RefusedDataTest {
                 "1:2:3:4:5:6:7:8:9",
                 "1:2:3:4::5:6:7:8",
                 "12345::",
+                "10.0.0.050",
+                "2001:db8::00001",
+                "2001:db8::10.0.50",
+                "2001:db8::10.0.0.50:1",
+                "[2001:db8::1]",
                 "fe80::1%v0",
                 "1.2.3.4 ",
                 "*",
@@ -43,14 +63,14 @@ class RefusedDataTest {
                 ": \"%s\" is not an IPv4 or IPv6 address: correct it in the system's \"data\""
                         .formatted(datum);
 
-        assertRefused(up(datum, ON_V0), "ip_up" + why);
-        assertRefused(down(datum, ON_V0), "ip_down" + why);
+        assertRefused(up(datum, ON_LO), "ip_up" + why);
+        assertRefused(down(datum, ON_LO), "ip_down" + why);
     }
 
     @Test
     void anIpv4AddressWrittenAsIpv6IsRefusedWithWhatToWrite() throws IOException {
         assertRefused(
-                up("::ffff:10.1.2.3", ON_V0),
+                up("::ffff:10.1.2.3", ON_LO),
                 "ip_up: \"::ffff:10.1.2.3\" is an IPv4 address written as IPv6:"
                         + " write 10.1.2.3 in the system's \"data\"");
     }
@@ -58,7 +78,7 @@ class RefusedDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.9/0", "10.0.0.9/33", "10.0.0.9/x", "10.0.0.9/", "::1/129"})
     void aWrongPrefixIsRefused(String datum) throws IOException {
-        assertThat(up(datum, ON_V0))
+        assertThat(up(datum, ON_LO))
                 .satisfies(
                         ran -> {
                             assertThat(ran.exitCode()).isEqualTo(1);
@@ -85,18 +105,17 @@ class RefusedDataTest {
                         .formatted(name));
     }
 
-    private static CommandResult up(String datum, String config) throws IOException {
+    private CommandResult up(String datum, String config) throws IOException {
         return run("ip_up.sh", datum, config);
     }
 
-    private static CommandResult down(String datum, String config) throws IOException {
+    private CommandResult down(String datum, String config) throws IOException {
         return run("ip_down.sh", datum, config);
     }
 
-    private static CommandResult run(String script, String datum, String config)
-            throws IOException {
+    private CommandResult run(String script, String datum, String config) throws IOException {
         return CommandResult.command(
-                Map.of("PATH", "/nowhere"),
+                Map.of("PATH", folder.toString()),
                 List.of(TwoHosts.script(script).toString(), datum, config));
     }
 

@@ -24,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleaseTest {
     private static final String ON_V0 = "{\"interface\":\"v0\"}";
 
+    /** Line of a fake ss that lists a connection. Only a reset gets past it. */
+    private static final String HAS_CLIENT = "case $* in *-K*) ;; *) echo ESTAB; exit ;; esac";
+
     private final Path folder;
     private final TwoHosts hosts;
     private final Tools tools;
@@ -50,7 +53,8 @@ class ReleaseTest {
             accepted.getOutputStream().write(1);
             assertThat(client.getInputStream().read()).isEqualTo(1);
 
-            assertThat(hosts.down(address, ON_V0).output()).isEmpty();
+            tools.real("ip", "nft", "ss"); // Without sleep, no step is given up on a busy machine.
+            assertThat(downWithTools(address).output()).isEmpty();
 
             assertThatThrownBy(() -> client.getInputStream().read()).hasMessage("Connection reset");
         }
@@ -80,6 +84,7 @@ class ReleaseTest {
         tools.real("ip", "nft")
                 .fake(
                         "ss",
+                        HAS_CLIENT,
                         "cd \"${0%/*}\"",
                         "echo \"$@\" >>calls",
                         "nft list ruleset >rules",
@@ -98,7 +103,7 @@ class ReleaseTest {
 
     @Test
     void theDropIsLiftedWhenTheScriptIsEndedHalfWay() throws IOException {
-        tools.real("ip", "nft").fake("ss", "kill -TERM $PPID", "exit 0");
+        tools.real("ip", "nft").fake("ss", HAS_CLIENT, "kill -TERM $PPID", "exit 0");
         hosts.up("10.0.0.9", ON_V0);
 
         assertThat(downWithTools("10.0.0.9").exitCode()).isEqualTo(143);
@@ -108,7 +113,7 @@ class ReleaseTest {
 
     @Test
     void theKernelLiftsTheDropWhenTheScriptIsKilledHalfWay() throws IOException {
-        tools.real("ip", "nft").fake("ss", "kill -KILL $PPID", "exit 0");
+        tools.real("ip", "nft").fake("ss", HAS_CLIENT, "kill -KILL $PPID", "exit 0");
         hosts.up("10.0.0.9", ON_V0);
 
         assertThat(downWithTools("10.0.0.9").exitCode()).isEqualTo(137);
@@ -119,12 +124,12 @@ class ReleaseTest {
 
     @Test
     void theNextReleaseRemovesTheTableOfAScriptThatWasKilled() throws IOException {
-        tools.real("ip", "nft").fake("ss", "kill -KILL $PPID", "exit 0");
+        tools.real("ip", "nft").fake("ss", HAS_CLIENT, "kill -KILL $PPID", "exit 0");
         hosts.up("10.0.0.9", ON_V0);
         assertThat(downWithTools("10.0.0.9").exitCode()).isEqualTo(137);
         assertThat(rules()).contains("flip_release_");
 
-        tools.fake("ss", "exit 0");
+        tools.fake("ss", HAS_CLIENT, "exit 0");
         assertThat(downWithTools("10.0.0.9").exitCode()).isZero();
 
         await().atMost(10, SECONDS).until(() -> rules().isEmpty());
@@ -143,13 +148,26 @@ class ReleaseTest {
 
     @Test
     void aHostWhoseNftablesAndSsFailReleasesAllTheSame() throws IOException {
-        tools.real("ip").fake("nft", "echo broken >&2; exit 1").fake("ss", "echo x >&2; exit 1");
+        tools.real("ip")
+                .fake("nft", "echo broken >&2; exit 1")
+                .fake("ss", HAS_CLIENT, "echo x >&2; exit 1");
         hosts.up("10.0.0.9", ON_V0);
 
         CommandResult ran = downWithTools("10.0.0.9");
 
         assertThat(ran.output()).isEmpty();
         assertThat(ran.exitCode()).isZero();
+        assertThat(hosts.addresses("v0")).isEmpty();
+    }
+
+    @Test
+    void anAddressWithoutConnectionsAnswersUntilItIsRemoved() throws IOException {
+        tools.real("ip", "ss").fake("nft", "echo nft >>\"${0%/*}/calls\"");
+        hosts.up("10.0.0.9", ON_V0);
+
+        assertThat(downWithTools("10.0.0.9").output()).isEmpty();
+
+        assertThat(tools.calls()).isEmpty();
         assertThat(hosts.addresses("v0")).isEmpty();
     }
 
@@ -164,7 +182,7 @@ class ReleaseTest {
 
     @Test
     void anAddressThatGoesWhileItIsReleasedIsReleased() throws IOException {
-        tools.real("ip").fake("ss", "ip addr del 10.0.0.9/32 dev v0");
+        tools.real("ip").fake("ss", HAS_CLIENT, "ip addr del 10.0.0.9/32 dev v0");
         hosts.up("10.0.0.9", ON_V0);
 
         CommandResult ran = downWithTools("10.0.0.9");
@@ -175,7 +193,7 @@ class ReleaseTest {
 
     @Test
     void anInterfaceThatGoesWhileItsAddressIsReleasedIsSuccess() throws IOException {
-        tools.real("ip").fake("ss", "ip link del v0");
+        tools.real("ip").fake("ss", HAS_CLIENT, "ip link del v0");
         hosts.up("10.0.0.9", ON_V0);
 
         CommandResult ran = downWithTools("10.0.0.9");

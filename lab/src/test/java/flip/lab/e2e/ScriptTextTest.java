@@ -1,32 +1,19 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks of the address scripts' library that need not run it. */
+/** Checks of the address scripts that need not run them. */
 class ScriptTextTest {
     @Test
-    void perlHasNothingToSay() throws IOException {
-        assumeTrue(isHere("perl"), "needs perl");
-        List<String> files = new ArrayList<>(named(".pl"));
-        files.addAll(named(".pm"));
-        for (String file : files) {
-            CommandResult ran =
-                    CommandResult.command(
-                            Map.of("PATH", CommandResult.usualPath()),
-                            List.of("perl", "-c", "-w", "-I" + TwoHosts.script("lib"), file));
-
-            assertThat(ran.output().strip()).isEqualTo(file + " syntax OK");
-        }
+    void bothScriptsEndWithTheSamePart() throws IOException {
+        assertThat(sharedPart("ip_up.sh")).isEqualTo(sharedPart("ip_down.sh"));
     }
 
     @Test
@@ -39,9 +26,9 @@ class ScriptTextTest {
                                         .isEqualTo(!file.contains("/lib/")));
     }
 
-    private static boolean isHere(String tool) {
-        return Stream.of(CommandResult.usualPath().split(":"))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, tool)));
+    private static String sharedPart(String script) throws IOException {
+        String text = Files.readString(TwoHosts.script(script));
+        return text.substring(text.indexOf("# ---- This part is the same"));
     }
 
     private static List<String> named(String end) throws IOException {
