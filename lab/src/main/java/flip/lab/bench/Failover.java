@@ -149,13 +149,17 @@ public final class Failover {
         return whyNot.isEmpty();
     }
 
+    /** Creates three servers and a client. */
+    static Laboratory openLaboratory() {
+        return Laboratory.open(
+                List.of("flip", "flip1", "flip2"),
+                List.of(Contender.ADDRESS, Contender.OTHER_ADDRESS),
+                QUESTION_PERIOD);
+    }
+
     /** Creates hosts, and starts the contender on all of them. */
     private RunningContender stand(ContenderSpec contenderSpec, Benchmark part) {
-        Laboratory lab =
-                Laboratory.open(
-                        List.of("flip", "flip1", "flip2"),
-                        List.of(Contender.ADDRESS, Contender.OTHER_ADDRESS),
-                        QUESTION_PERIOD);
+        Laboratory lab = openLaboratory();
         try {
             return started(lab, contenderSpec.contender().apply(lab), part);
         } catch (RuntimeException e) {

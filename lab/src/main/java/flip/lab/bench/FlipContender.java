@@ -11,6 +11,7 @@ import flip.lab.e2e.Timings;
 import flip.lab.measure.Contender;
 import flip.lab.measure.Contenders;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +27,20 @@ final class FlipContender implements Contender {
     private static final Pattern ALARM = Pattern.compile("(is voted down|(?<!it )has left)$");
 
     private final Agents agents;
+    private final String name;
     private final Timings timings;
     private final Map<String, Daemon> running = new TreeMap<>();
 
     FlipContender(Laboratory lab, Timings timings) {
-        ClusterFile file =
-                ClusterFile.documented(lab.hosts(), timings).driver("ip_driver").policy("stop");
-        file.system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
+        this(lab, timings, name(timings), Repository.root(), true);
+    }
+
+    /** Runs the flip of any checkout, with its driver or with its scripts. */
+    FlipContender(Laboratory lab, Timings timings, String name, Path checkout, boolean hasDriver) {
+        ClusterFile file = ClusterFile.documented(lab.hosts(), timings).policy("stop");
+        if (hasDriver) {
+            file.driver("ip_driver").system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
+        }
         file.json()
                 .add(
                         "admin",
@@ -40,7 +48,8 @@ final class FlipContender implements Contender {
                                 "{\"http\": {\"ip\": \"127.0.0.1\", \"port\": "
                                         + MonitoringLoad.PORT
                                         + "}}"));
-        this.agents = Agents.of(lab, file);
+        this.agents = Agents.ofCheckout(checkout, lab, file);
+        this.name = name;
         this.timings = timings;
     }
 
@@ -57,7 +66,7 @@ final class FlipContender implements Contender {
 
     @Override
     public String name() {
-        return name(timings);
+        return name;
     }
 
     @Override

@@ -3,7 +3,9 @@ package flip.lab.bench;
 import flip.lab.e2e.Agents;
 import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Laboratory;
+import flip.lab.e2e.Repository;
 import flip.lab.e2e.Timings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -36,11 +38,21 @@ final class ManyAddresses {
 
     /** Measures fresh clusters, one after the other. Returns a table. */
     static String table() {
-        List<Seconds> runs = IntStream.range(0, RUNS).mapToObj(number -> run()).toList();
+        List<Seconds> runs =
+                IntStream.range(0, RUNS).mapToObj(number -> run(Repository.root())).toList();
         return "| %d addresses, %d runs | best | median | worst |\n| --- | --: | --: | --: |\n"
                         .formatted(COUNT, RUNS)
                 + row("all up", runs.stream().map(Seconds::allUp).sorted().toList())
                 + row("failed over", runs.stream().map(Seconds::failedOver).sorted().toList());
+    }
+
+    /** Measures one cluster of the flip in a checkout. */
+    static List<Samples> samples(String name, Path checkout) {
+        Seconds took = run(checkout);
+        return List.of(
+                new Samples(COUNT + " addresses: all up", name, "s", List.of(took.allUp())),
+                new Samples(
+                        COUNT + " addresses: failed over", name, "s", List.of(took.failedOver())));
     }
 
     private static String row(String what, List<Double> sorted) {
@@ -54,10 +66,10 @@ final class ManyAddresses {
                 sorted.get(RUNS - 1));
     }
 
-    private static Seconds run() {
+    private static Seconds run(Path checkout) {
         try (Laboratory lab =
                         Laboratory.open(SERVERS, ADDRESSES.subList(0, 1), Duration.ofSeconds(1));
-                Agents agents = Agents.of(lab, file(lab))) {
+                Agents agents = Agents.ofCheckout(checkout, lab, file(lab))) {
             long started = System.nanoTime();
             agents.startAll();
             double allUp = secondsUntilHeld(lab, SERVERS, started);

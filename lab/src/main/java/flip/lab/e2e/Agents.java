@@ -22,18 +22,26 @@ public final class Agents implements AutoCloseable {
 
     private final Laboratory lab;
     private final ClusterFile file;
-    private final Path folder;
+    private final Path launcher;
+    private final Path folder = Repository.newScratch("agents");
     private final Map<String, Daemon> running = new TreeMap<>();
 
-    private Agents(Laboratory lab, ClusterFile file, Path folder) {
+    private Agents(Laboratory lab, ClusterFile file, Path launcher) {
         this.lab = lab;
         this.file = file;
-        this.folder = folder;
+        this.launcher = launcher;
     }
 
     /** Creates the cluster, without any running agent. The agents write to a new folder. */
     public static Agents of(Laboratory lab, ClusterFile file) {
-        return new Agents(lab, file, Repository.newScratch("agents"));
+        return new Agents(lab, file, Repository.launcher());
+    }
+
+    /** Creates a cluster that runs the launcher and the scripts of any checkout of flip. */
+    public static Agents ofCheckout(Path checkout, Laboratory lab, ClusterFile file) {
+        ClusterFile own = file.copy();
+        own.json().addProperty("scripts_dir", checkout.resolve("scripts").toString());
+        return new Agents(lab, own, checkout.resolve("bin/flip"));
     }
 
     /** Starts the agent of every server in the file. */
@@ -82,7 +90,7 @@ public final class Agents implements AutoCloseable {
     /** Runs {@code flip recover} on a host for these servers, and returns its exit code. */
     int recover(String host, String... lost) {
         List<String> command = new ArrayList<>();
-        command.addAll(List.of(Repository.launcher().toString(), "recover", "--lost"));
+        command.addAll(List.of(launcher.toString(), "recover", "--lost"));
         command.addAll(List.of(lost));
         command.addAll(List.of("--yes", "-s", socket(host).toString()));
         Daemon recover =
@@ -100,7 +108,7 @@ public final class Agents implements AutoCloseable {
     int release(String host) {
         List<String> command =
                 List.of(
-                        Repository.launcher().toString(),
+                        launcher.toString(),
                         "release",
                         "-c",
                         write(host, host, file).toString(),
@@ -125,7 +133,7 @@ public final class Agents implements AutoCloseable {
                         "-c",
                         shell + " && exec \"$@\"",
                         "sh",
-                        Repository.launcher().toString(),
+                        launcher.toString(),
                         command,
                         "-c",
                         write(host, host, file).toString(),
@@ -143,9 +151,8 @@ public final class Agents implements AutoCloseable {
         return with.write(folder.resolve(name + ".json"), dataDir(host), socket(name));
     }
 
-    private static List<String> launch(Path written, String id) {
-        return List.of(
-                Repository.launcher().toString(), "agent", "-c", written.toString(), "-n", id);
+    private List<String> launch(Path written, String id) {
+        return List.of(launcher.toString(), "agent", "-c", written.toString(), "-n", id);
     }
 
     private Daemon run(String host, String name, List<String> command) {

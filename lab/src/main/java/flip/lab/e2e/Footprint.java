@@ -18,12 +18,26 @@ public record Footprint(long residentBytes, Duration processorTime) {
             String stat = Files.readString(folder.resolve("stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             long ticks = Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
-            long kilobytes =
-                    Files.readAllLines(folder.resolve("status")).stream()
-                            .filter(line -> line.startsWith("VmRSS:"))
-                            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                            .sum();
-            return new Footprint(kilobytes * 1024, Duration.ofMillis(ticks * TICK_MILLIS));
+
+            return new Footprint(
+                    sumBytes(folder.resolve("status"), "VmRSS:"),
+                    Duration.ofMillis(ticks * TICK_MILLIS));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Resident memory of a process that no other process shares. */
+    public static long privateBytes(long process) {
+        return sumBytes(Path.of("/proc/" + process + "/smaps_rollup"), "Private_");
+    }
+
+    private static long sumBytes(Path file, String linePrefix) {
+        try {
+            return Files.readAllLines(file).stream()
+                    .filter(line -> line.startsWith(linePrefix))
+                    .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+                    .sum();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

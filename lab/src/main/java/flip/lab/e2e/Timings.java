@@ -10,6 +10,9 @@ public record Timings(Duration gossipInterval, Duration pingTimeout, Duration gu
     /** Shortest timings that a local network allows. */
     public static final Timings SHORTEST = of(100, 150, 50);
 
+    /** Timings of {@code "profile": "fast"}. */
+    public static final Timings FAST = of(100, 250, 60);
+
     /** Short timings, for a machine that is otherwise idle. */
     public static final Timings SHORT = of(200, 300, 75);
 

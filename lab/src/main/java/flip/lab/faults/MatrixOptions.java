@@ -54,6 +54,9 @@ final class MatrixOptions {
     @Option(names = "--quick", description = "Runs each cell once, at short timings.")
     private boolean quick;
 
+    @Option(names = "--fast", description = "Uses the timings of the profile fast.")
+    private boolean fast;
+
     @Option(names = "--resume", description = "Leaves out the cells that the page has already.")
     private boolean resume;
 
@@ -77,7 +80,7 @@ final class MatrixOptions {
             paramLabel = "FILE",
             description = {
                 "The page. Default: docs/internals/faults.md.",
-                "With --runs, --only or --quick: lab/target/faults.md."
+                "With --runs, --only, --quick or --fast: lab/target/faults.md."
             })
     private Optional<Path> out = Optional.empty();
 
@@ -163,6 +166,9 @@ final class MatrixOptions {
     }
 
     Scale scale() {
+        if (fast) {
+            return Scale.FAST;
+        }
         return quick ? Scale.QUICK : Scale.WHOLE;
     }
 
@@ -178,7 +184,7 @@ final class MatrixOptions {
 
     /** Returns the page to write. By default, a trial does not go to the documents. */
     Path out() {
-        boolean isTrial = runs.isPresent() || quick || !setupNames.isEmpty();
+        boolean isTrial = runs.isPresent() || quick || fast || !setupNames.isEmpty();
         String page = isTrial ? "lab/target/faults.md" : "docs/internals/faults.md";
         return out.orElseGet(() -> Repository.root().resolve(page));
     }

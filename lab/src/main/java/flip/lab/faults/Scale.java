@@ -19,6 +19,9 @@ record Scale(Timings timings, Duration lossLength, Duration noticed) {
     static final Scale QUICK =
             new Scale(Timings.SHORT, Duration.ofSeconds(20), Duration.ofMillis(500));
 
+    /** The profile {@code fast}. Its results do not go to the documents either. */
+    static final Scale FAST = new Scale(Timings.FAST, QUICK.lossLength(), QUICK.noticed());
+
     /** L + g, in milliseconds. */
     double detectionMillis() {
         return timings.pingTimeout().plus(timings.guard()).toMillis();
