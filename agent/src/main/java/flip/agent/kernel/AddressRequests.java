@@ -31,7 +31,7 @@ public final class AddressRequests {
     private static final int EXPIRING_SUBNET_METRIC = 257;
 
     /** The subnet on the link of a virtual MAC comes after the same subnet on a real interface. */
-    private static final int VIRTUAL_MAC_METRIC = 65_535;
+    static final int VIRTUAL_MAC_METRIC = 65_535;
 
     private AddressRequests() {}
 

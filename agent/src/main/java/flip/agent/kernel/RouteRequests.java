@@ -3,13 +3,14 @@ package flip.agent.kernel;
 import static flip.agent.kernel.NetlinkMessage.NLM_F_CREATE;
 import static flip.agent.kernel.NetlinkMessage.NLM_F_EXCL;
 
+import com.google.common.net.InetAddresses;
 import flip.agent.config.address.Route;
 import flip.agent.config.address.Rule;
 import flip.agent.config.address.Subnet;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** The requests that add and delete IPv4 routes and policy rules. Adding one twice gives EEXIST. */
+/** The requests that add and delete routes and IPv4 policy rules. Adding one twice gives EEXIST. */
 public final class RouteRequests {
     /** The index with which a deletion matches a route out of any interface. */
     public static final int ANY_INTERFACE = 0;
@@ -46,6 +47,22 @@ public final class RouteRequests {
     /** Adds the rule of an address. */
     public static NetlinkMessage add(Rule rule, InetAddress address) {
         return rule(NetlinkMessage.builder(RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL), rule, address);
+    }
+
+    /** Adds fe80::/64 to the link of a virtual MAC, which has no link-local address to bring it. */
+    public static NetlinkMessage addLinkLocal(int index) {
+        return NetlinkMessage.builder(RTM_NEWROUTE, NLM_F_CREATE)
+                .u8(Kernel.AF_INET6)
+                .u8(64)
+                .zeros(3)
+                .u8(RTPROT_STATIC)
+                .u8(AddressRequests.RT_SCOPE_UNIVERSE)
+                .u8(RTN_UNICAST)
+                .u32(0)
+                .attribute(RTA_DST, InetAddresses.forString("fe80::").getAddress())
+                .attribute(RTA_OIF, index)
+                .attribute(RTA_PRIORITY, AddressRequests.VIRTUAL_MAC_METRIC + 1)
+                .build();
     }
 
     public static NetlinkMessage delete(Route route, InetAddress source, int index) {

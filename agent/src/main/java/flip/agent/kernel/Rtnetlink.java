@@ -26,6 +26,12 @@ public final class Rtnetlink implements AutoCloseable {
     private static final int RTMGRP_LINK = 0x1;
     private static final int RTMGRP_IPV4_IFADDR = 0x10;
     private static final int RTMGRP_IPV6_IFADDR = 0x100;
+    private static final int RTMGRP_IPV4_NETCONF = 0x80_0000;
+
+    // linux/netconf.h
+    private static final int RTM_NEWNETCONF = 80;
+    private static final int NETCONFMSG_SIZE = 4;
+    private static final int NETCONFA_IFINDEX = 1;
 
     // netdevice(7)
     private static final int SIOCGIFNAME = 0x8910;
@@ -68,12 +74,20 @@ public final class Rtnetlink implements AutoCloseable {
                                     1),
                             Bpf.ACCEPT,
                             Bpf.DROP));
-            socket.subscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR);
+            socket.subscribe(
+                    RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_NETCONF);
             return socket;
         } catch (ErrnoException e) {
             socket.close();
             throw e;
         }
+    }
+
+    /** Returns the interface of a report that a sysctl such as {@code rp_filter} has changed. */
+    public static OptionalInt reconfiguredInterface(NetlinkMessage message) throws IOException {
+        return message.type() == RTM_NEWNETCONF
+                ? OptionalInt.of(message.attributes(NETCONFMSG_SIZE).u32(NETCONFA_IFINDEX, 0))
+                : OptionalInt.empty();
     }
 
     /** A filter loads big-endian, but netlink has the host's byte order. */

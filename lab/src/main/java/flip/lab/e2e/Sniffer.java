@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 /** Listens on a host's cable for datagrams, and can put one on it again. */
 public final class Sniffer implements AutoCloseable {
     private static final int ALL_PROTOCOLS = 0x0003;
+    private static final int SOL_PACKET = 263;
+    private static final int PACKET_IGNORE_OUTGOING = 23;
     private static final int LINK_ADDRESS_BYTES = 20;
     private static final int MAX_FRAME_BYTES = 1 << 16;
     private static final long RECEIVE_TIMEOUT_MICROS = 50_000;
@@ -41,6 +43,19 @@ public final class Sniffer implements AutoCloseable {
             return at;
         }
 
+        /** Whether the frame was sent with that hardware address. */
+        boolean isFrom(String hardware) {
+            return hex(6, 6, ":").equals(hardware);
+        }
+
+        /** Whether the frame is ARP, and says that the IPv4 address is at that hardware address. */
+        boolean isArpFrom(String address, String hardware) {
+            return bytes.length >= ETHERNET_BYTES + 28
+                    && unsignedShort(12) == ARP
+                    && hex(22, 6, ":").equals(hardware)
+                    && dotted(28).equals(address);
+        }
+
         boolean isUdp() {
             return bytes.length >= ETHERNET_BYTES + 28
                     && unsignedShort(12) == IPV4
@@ -50,7 +65,7 @@ public final class Sniffer implements AutoCloseable {
         /** Whether it announces to everybody that the address is at that hardware address. */
         public boolean announces(InetAddress address, String hardware) {
             byte[] wanted = address.getAddress();
-            return hex(6, 6, ":").equals(hardware)
+            return isFrom(hardware)
                     && (wanted.length == 4 ? isArpOf(wanted) : isAdvertisementOf(wanted));
         }
 
@@ -127,15 +142,23 @@ public final class Sniffer implements AutoCloseable {
 
     /** Listens at the bridge's end of a host's cable, to both directions. */
     public static Sniffer on(Hosts hosts, Host host) {
-        return hosts.segment().namespace().call(() -> open(Segment.port(host.name())));
+        return hosts.segment().namespace().call(() -> open(Segment.port(host.name()), false));
     }
 
-    private static Sniffer open(String interfaceName) {
+    /** Listens only to what a host sends. */
+    static Sniffer from(Hosts hosts, Host host) {
+        return hosts.segment().namespace().call(() -> open(Segment.port(host.name()), true));
+    }
+
+    private static Sniffer open(String interfaceName, boolean onlyIncoming) {
         int protocol = Short.toUnsignedInt(Short.reverseBytes((short) ALL_PROTOCOLS));
-        int descriptor =
-                Linux.socket(Linux.AF_PACKET, Linux.SOCK_RAW | Linux.SOCK_CLOEXEC, protocol);
+        // No protocol yet: the socket would hear all cables until it is bound.
+        int descriptor = Linux.socket(Linux.AF_PACKET, Linux.SOCK_RAW | Linux.SOCK_CLOEXEC, 0);
         try (Memory address = new Memory(LINK_ADDRESS_BYTES);
+                Memory flag = new Memory(Integer.BYTES);
                 Memory timeout = new Memory(16)) {
+            flag.setInt(0, onlyIncoming ? 1 : 0);
+            Linux.setsockopt(descriptor, SOL_PACKET, PACKET_IGNORE_OUTGOING, flag, Integer.BYTES);
             address.clear();
             address.setShort(0, (short) Linux.AF_PACKET);
             address.setShort(2, (short) protocol);

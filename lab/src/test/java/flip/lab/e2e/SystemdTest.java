@@ -18,7 +18,7 @@ class SystemdTest {
              "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["driven", "scripted"]}},
              "cluster": {"config": {"interface": "eth0"}, "system": {
                "driven": {"driver": "ip_driver", "kernel_lease": true, "no_quorum_policy": "stop",
-                          "data": ["10.0.1.1/24", "fd00::1"]},
+                          "data": ["10.0.1.1/24", {"id": "fd00::1", "config": {"mac": "02:00:00:00:00:50"}}]},
                "scripted": {"alive": "%s", "down": "ip_down", "data": ["%s"]}}}}
             """;
 

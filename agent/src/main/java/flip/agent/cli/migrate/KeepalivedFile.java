@@ -40,7 +40,7 @@ final class KeepalivedFile {
                             "this does not move; put it into the network configuration of each host")
                     .put(
                             "use_vmac|vmac_.*",
-                            "flip uses the hardware address of each server, and announces it")
+                            "to keep the virtual MAC, write \"mac\": \"00:00:5e:00:01:XX\" in the config of the group; XX is virtual_router_id in hexadecimal")
                     .put(
                             "(script_)?user|enable_script_security",
                             "programs run as the user of the agent, usually root; use setpriv in them")

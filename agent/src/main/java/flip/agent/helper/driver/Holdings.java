@@ -453,6 +453,7 @@ public final class Holdings implements AutoCloseable {
         try {
             for (NetlinkMessage message : notifications.messages()) {
                 Link.decode(message).ifPresent(link -> changedInterfaces.add(link.index()));
+                Rtnetlink.reconfiguredInterface(message).ifPresent(changedInterfaces::add);
                 Optional<InterfaceAddress> address = InterfaceAddress.decode(message);
                 if (address.isEmpty()) {
                     continue;
@@ -476,7 +477,9 @@ public final class Holdings implements AutoCloseable {
                         && held.all().stream()
                                 .anyMatch(
                                         it ->
-                                                changedInterfaces.contains(it.index())
+                                                (changedInterfaces.contains(it.index())
+                                                                || changedInterfaces.contains(
+                                                                        it.key().index()))
                                                         && dependsOnHostNetwork(it)));
     }
 
@@ -516,12 +519,14 @@ public final class Holdings implements AutoCloseable {
 
     /**
      * After a restart of the host's network, routes are gone, and an address may have taken the
-     * subnet from the host's own.
+     * subnet from the host's own. The link of a virtual MAC may be down, or udev may have
+     * overwritten its {@code rp_filter}.
      */
     private static boolean dependsOnHostNetwork(VirtualAddress address) {
         AddressSpec spec = address.spec();
-        return spec.address() instanceof Inet4Address
-                && (spec.prefix() < 32 || address.hasRoutes());
+        return address.mac().isPresent()
+                || (spec.address() instanceof Inet4Address
+                        && (spec.prefix() < 32 || address.hasRoutes()));
     }
 
     private void repair(List<VirtualAddress> fragile) {

@@ -1,5 +1,6 @@
 package flip.agent.helper.driver;
 
+import flip.agent.config.address.VirtualMac;
 import flip.agent.helper.driver.LeaseTables.Slot;
 import flip.agent.helper.driver.PacketFilter.Refusal;
 import flip.agent.helper.io.Log;
@@ -150,25 +151,26 @@ final class KernelLease {
 
     private Moment armOrRebuild(Map<String, Moment> leaseEnds, Set<AddressKey> added)
             throws IOException {
-        NavigableMap<Moment, List<InetAddress>> leases = addressesByLeaseEnd(leaseEnds);
+
         if (isIntact()) {
             try {
-                return arm(leases, added);
+                return arm(leaseEnds, added);
             } catch (IOException e) {
                 log.warn("rebuilding the tables of kernel leases: " + e.getMessage());
             }
         }
         // The agent waits longer for an `alive` than for the clock after a renewal.
         rebuild(added.isEmpty() ? Nft.SHORT_TIMEOUT : Nft.TIMEOUT);
-        return arm(leases, Set.of());
+        return arm(leaseEnds, Set.of());
     }
 
     /** The three steps of a renewal. Leases that end before the returned moment were left out. */
-    private Moment arm(NavigableMap<Moment, List<InetAddress>> leases, Set<AddressKey> added)
-            throws IOException {
+    private Moment arm(Map<String, Moment> leaseEnds, Set<AddressKey> added) throws IOException {
         if (!added.isEmpty()) {
             nftables.commit(tables.guard(added));
         }
+        NavigableMap<Moment, List<InetAddress>> leases = addressesByLeaseEnd(leaseEnds);
+        Map<Integer, Moment> links = leaseEndsOfLinks(leaseEnds);
         Slot slot = activeSlot.other();
         Duration allowance = BASE_ALLOWANCE.plusNanos(ALLOWANCE_PER_ADDRESS_NANOS * systems.size());
         // The allowance doubles, so it soon leaves no lease, and that ends the loop.
@@ -182,6 +184,12 @@ final class KernelLease {
             List<Change> changes = tables.clear(slot);
             for (Map.Entry<Moment, List<InetAddress>> lease : lasting.entrySet()) {
                 changes.addAll(tables.fill(slot, lease.getValue(), lease.getKey().since(deadline)));
+            }
+            for (Map.Entry<Integer, Moment> link : links.entrySet()) {
+                if (!link.getValue().isBefore(earliestEnd)) {
+                    changes.addAll(
+                            tables.fillLink(slot, link.getKey(), link.getValue().since(deadline)));
+                }
             }
             nftables.commit(changes);
             if (!clock.get().isAfter(deadline)) {
@@ -205,6 +213,19 @@ final class KernelLease {
             leases.computeIfAbsent(entry.getValue(), end -> new ArrayList<>()).add(entry.getKey());
         }
         return leases;
+    }
+
+    /** The end of the lease for the link of each virtual MAC, by its index. */
+    private Map<Integer, Moment> leaseEndsOfLinks(Map<String, Moment> leaseEnds) {
+        Map<Integer, Moment> ends = new HashMap<>();
+        for (Map.Entry<AddressKey, String> entry : systems.entrySet()) {
+            if (VirtualMac.isLinkIndex(entry.getKey().index())) {
+                ends.put(
+                        entry.getKey().index(),
+                        leaseEnds.getOrDefault(entry.getValue(), Moment.NEVER));
+            }
+        }
+        return ends;
     }
 
     /**
@@ -236,6 +257,7 @@ final class KernelLease {
                     ? systems.isEmpty()
                     : TABLE_OF_ANY_DRIVER.matcher(table.name()).matches()) {
                 clearCopy(table, LeaseTables.addresses(held));
+                LeaseTables.unguardLinks(nftables, table, held);
             }
         }
     }

@@ -1,5 +1,7 @@
 package flip.agent.helper.driver;
 
+import flip.agent.config.address.VirtualMac;
+import flip.agent.helper.net.VirtualMacLinks;
 import flip.agent.kernel.AddressKey;
 import flip.agent.kernel.Nftables;
 import flip.agent.kernel.Nftables.AddElements;
@@ -9,6 +11,7 @@ import flip.agent.kernel.Nftables.DeleteTable;
 import flip.agent.kernel.Nftables.Family;
 import flip.agent.kernel.Nftables.FlushSet;
 import flip.agent.kernel.Nftables.Table;
+import flip.agent.kernel.Structs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -34,6 +37,8 @@ import java.util.Set;
  *   <li>{@code a4}, {@code a6}, {@code b4}, {@code b6}: the leases in each slot, which expire
  *   <li>{@code a}, {@code b}: the protocols for which a slot is in force, all or none
  *   <li>{@code places4}, {@code places6}: interface and address, for the next driver to remove
+ *   <li>{@code guarded_link}, {@code a_link}, {@code b_link}: the same for the links of virtual
+ *       MACs. Any frame from such a link would draw its MAC back to this host
  * </ul>
  *
  * <p>Firewall tools save these tables, and restore them at any time. So they name no interface,
@@ -57,6 +62,7 @@ final class LeaseTables {
 
     static final String GUARDED = "guarded";
     private static final String PLACES = "places";
+    private static final String LINK = "_link";
 
     /** ETH_P_IP, ETH_P_ARP and ETH_P_IPV6 of linux/if_ether.h. */
     private static final List<byte[]> ETHER_TYPES =
@@ -104,6 +110,22 @@ final class LeaseTables {
                 }
             """;
 
+    private static final String LINK_SETS =
+            """
+            set guarded_link { type devgroup; }
+            set a_link { type devgroup; flags timeout; }
+            set b_link { type devgroup; flags timeout; }
+            """;
+
+    private static final String LINK_HOOK =
+            """
+            chain $chain_links {
+                type filter hook $hook;
+                $field $deleted drop
+                $field @guarded_link goto $chain_link
+            }
+            """;
+
     private final Table inet;
     private final Table arp;
 
@@ -135,11 +157,17 @@ final class LeaseTables {
                 // These need no `fib`, which may not know the addresses of a VRF.
                 ipHook("received", "input priority -300", "received", "daddr", "drop"),
                 ipHook("sent", "output priority -300", "sent", "saddr", "drop"),
+                LINK_SETS,
+                linkHook("postrouting priority 300", "out", "meta oifgroup"),
+                // A former gateway must not forward the frames that a switch floods.
+                linkHook("forward priority -300", "in", "meta iifgroup"),
                 "}\n",
                 TABLE.replace("$table", "arp " + name()),
                 SETS.replace("$v", "4"),
                 check("says", "4", "arp saddr ip", "drop"),
                 ARP_HOOK,
+                LINK_SETS,
+                linkHook("output priority -300", "out", "meta oifgroup"),
                 "}\n");
     }
 
@@ -153,6 +181,15 @@ final class LeaseTables {
                         .replace("$field", field);
     }
 
+    private static String linkHook(String hook, String chain, String field) {
+        return check(chain, LINK, field, "drop")
+                + LINK_HOOK
+                        .replace("$chain", chain)
+                        .replace("$hook", hook)
+                        .replace("$field", field)
+                        .replace("$deleted", Integer.toString(VirtualMacLinks.DELETION_GROUP));
+    }
+
     private static String check(String chain, String version, String field, String drop) {
         return CHECK.replace("$chain", chain)
                 .replace("$v", version)
@@ -162,6 +199,7 @@ final class LeaseTables {
 
     List<Change> guard(Collection<AddressKey> keys) {
         List<Change> changes = add(GUARDED, addresses(keys), Duration.ZERO);
+        changes.addAll(addLinks(GUARDED, links(keys), Duration.ZERO));
         for (IpVersion version : IpVersion.values()) {
             changes.add(new AddElements(inet, version.set(PLACES), places(version, keys)));
         }
@@ -175,6 +213,10 @@ final class LeaseTables {
             addresses.remove(key.address());
         }
         List<Change> changes = new ArrayList<>();
+        Set<Integer> links = links(keys);
+        links.removeAll(links(remaining));
+        changes.add(new DeleteElements(inet, GUARDED + LINK, groups(links)));
+        changes.add(new DeleteElements(arp, GUARDED + LINK, groups(links)));
         for (IpVersion version : IpVersion.values()) {
             changes.add(new DeleteElements(inet, version.set(PLACES), places(version, keys)));
             for (Table table : tablesFor(version)) {
@@ -195,6 +237,21 @@ final class LeaseTables {
 
     List<Change> fill(Slot slot, Collection<InetAddress> addresses, Duration timeout) {
         return add(slot.set, addresses, timeout);
+    }
+
+    List<Change> fillLink(Slot slot, int index, Duration timeout) {
+        return addLinks(slot.set, Set.of(index), timeout);
+    }
+
+    /** Stops guarding the links of these keys in a table of any driver. */
+    static void unguardLinks(Nftables nftables, Table table, Collection<AddressKey> keys)
+            throws IOException {
+        List<byte[]> silenced = groups(links(keys));
+        if (!silenced.isEmpty()) {
+            List<byte[]> guarded = nftables.elements(table, GUARDED + LINK);
+            silenced.removeIf(link -> guarded.stream().noneMatch(it -> Arrays.equals(it, link)));
+            nftables.commit(List.of(new DeleteElements(table, GUARDED + LINK, silenced)));
+        }
     }
 
     /** Puts a slot into force, in place of the other one. */
@@ -261,8 +318,36 @@ final class LeaseTables {
         return changes;
     }
 
+    private List<Change> addLinks(String set, Set<Integer> links, Duration timeout) {
+        return List.of(
+                new AddElements(inet, set + LINK, groups(links), timeout),
+                new AddElements(arp, set + LINK, groups(links), timeout));
+    }
+
+    /** The indexes of the virtual MACs' links among these keys. */
+    private static Set<Integer> links(Collection<AddressKey> keys) {
+        Set<Integer> links = new HashSet<>();
+        for (AddressKey key : keys) {
+            if (VirtualMac.isLinkIndex(key.index())) {
+                links.add(key.index());
+            }
+        }
+        return links;
+    }
+
+    /** The group of such a link equals its index. */
+    private static List<byte[]> groups(Set<Integer> links) {
+        List<byte[]> groups = new ArrayList<>();
+        for (int index : links) {
+            groups.add(Structs.allocate(Integer.BYTES).putInt(index).array());
+        }
+        return groups;
+    }
+
     private List<Change> flush(String set) {
         List<Change> changes = new ArrayList<>();
+        changes.add(new FlushSet(inet, set + LINK));
+        changes.add(new FlushSet(arp, set + LINK));
         for (IpVersion version : IpVersion.values()) {
             for (Table table : tablesFor(version)) {
                 changes.add(new FlushSet(table, version.set(set)));

@@ -8,6 +8,7 @@ import static flip.agent.kernel.ErrnoException.EPERM;
 import static flip.agent.kernel.ErrnoException.ESRCH;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import flip.agent.config.address.AddressOptions;
 import flip.agent.config.address.Route;
@@ -84,8 +85,11 @@ public final class AddressManager implements AutoCloseable {
      */
     public Map<AddressKey, String> add(Collection<VirtualAddress> addresses) throws IOException {
         Map<AddressKey, String> failures = new HashMap<>();
+        Set<AddressKey> formerUsers = macLinks.users();
         List<Assignment> added = assign(acquireLinks(addresses, failures), failures);
-        macLinks.release(failures.keySet());
+        if (!failures.isEmpty()) { // A failed repair must not take the link away.
+            macLinks.release(Sets.difference(failures.keySet(), formerUsers));
+        }
         List<RouteChange> routes = routeAdditions(added);
         int[] errors = request(routes);
         for (int i = 0; i < errors.length; i++) {

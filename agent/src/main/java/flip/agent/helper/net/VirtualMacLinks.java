@@ -6,6 +6,7 @@ import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.LinkRequests;
 import flip.agent.kernel.NetlinkMessage;
+import flip.agent.kernel.RouteRequests;
 import flip.agent.kernel.Rtnetlink;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -58,12 +59,19 @@ public final class VirtualMacLinks {
         link.users().add(address.key());
         configure(address, mac);
         execute(List.of(LinkRequests.setUp(index)));
+        if (address.address() instanceof Inet6Address) {
+            // A link-local client can only be answered on the interface where it was heard.
+            int errno = rtnetlink.socket().request(List.of(RouteRequests.addLinkLocal(index)))[0];
+            if (errno != 0 && errno != ErrnoException.EEXIST) {
+                throw new ErrnoException("the route to fe80::/64", errno);
+            }
+        }
     }
 
     /**
      * Sets the sysctls of an existing link, and of its parent. The parent keeps them afterwards.
      */
-    void configure(VirtualAddress address, VirtualMac mac) throws IOException {
+    private void configure(VirtualAddress address, VirtualMac mac) throws IOException {
         InterfaceSettings ipv4 = new InterfaceSettings(kernel, "ipv4", mac.linkName());
         restrictArp(ipv4);
         // Requests come in on the link, but the route back may lead out of its parent.
@@ -100,6 +108,15 @@ public final class VirtualMacLinks {
             }
         }
         delete(unused);
+    }
+
+    /** Returns the acquired addresses. */
+    Set<AddressKey> users() {
+        Set<AddressKey> users = new HashSet<>();
+        for (Macvlan link : links.values()) {
+            users.addAll(link.users());
+        }
+        return users;
     }
 
     /** Returns whether this host has the link of a virtual MAC with this index. */
