@@ -67,7 +67,7 @@ public final class Comparison implements Callable<Integer> {
     private long settleSeconds = BenchRunner.SETTLE_TIME.toSeconds();
 
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
-    private boolean help;
+    boolean help;
 
     private final SamplesTable table =
             new SamplesTable("this / baseline", Map.of("this", "baseline"));

@@ -59,8 +59,8 @@ class MatrixOptionsTest {
 
     @Test
     void wrongWordsAreRefusedWithASentence() {
-        assertThatThrownBy(() -> MatrixOptions.read("--fast"))
-                .hasMessage("Unknown option: '--fast'");
+        assertThatThrownBy(() -> MatrixOptions.read("--faster"))
+                .hasMessage("Unknown option: '--faster'");
         assertThatThrownBy(() -> MatrixOptions.read("--cell"))
                 .hasMessageContainingAll("Missing", "--cell");
         assertThatThrownBy(() -> MatrixOptions.read("--cell", "crsh"))
@@ -74,5 +74,13 @@ class MatrixOptionsTest {
         assertThatThrownBy(() -> MatrixOptions.read("--at-a-time", "0"))
                 .hasMessageContaining("--at-a-time");
         assertThat(MatrixOptions.read("--at-a-time", "4").atATime()).isEqualTo(4);
+    }
+
+    @Test
+    void theProfileFastDoesNotWriteToTheDocuments() {
+        MatrixOptions options = MatrixOptions.read("--fast");
+
+        assertThat(options.scale().timings()).hasToString("100/250/60");
+        assertThat(options.out()).endsWithRaw(Path.of("lab/target/faults.md"));
     }
 }
