@@ -64,7 +64,7 @@ class PackageDependenciesTest {
             control     -> metrics runtime api config config.json disk driver dump net script telemetry
             http        -> api config telemetry
             cli.common  -> api config
-            cli.demo    -> cli.common cli.init api config dump net
+            cli.demo    -> cli.common cli.init api config dump kernel net
             cli.doctor  -> cli.common api config config.json net script
             cli.elect   -> cli.common api config driver script
             cli.init    -> cli.common config config.json

@@ -80,6 +80,9 @@ public interface Kernel {
     /** Opens a file, but follows no link at the end of its path. A new file gets mode 0600. */
     int open(Path path, int flags) throws ErrnoException;
 
+    /** Moves the calling thread into a namespace, such as {@code /proc/1/ns/net}. */
+    void setns(Path namespace) throws ErrnoException;
+
     /** Opens a pipe. */
     Pipe pipe() throws ErrnoException;
 

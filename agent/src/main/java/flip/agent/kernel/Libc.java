@@ -57,6 +57,8 @@ final class Libc {
 
     static native int flock(int fd, int operation);
 
+    static native int setns(int fd, int type);
+
     static native int close(int fd);
 
     static native int poll(byte[] fds, NativeLong count, int timeoutMillis);

@@ -161,6 +161,17 @@ public final class NativeKernel implements Kernel {
     }
 
     @Override
+    public void setns(Path namespace) throws ErrnoException {
+        String link = namespace.toString();
+        int fd = check(link, Libc.open(Structs.cString(link), O_RDONLY | O_CLOEXEC, 0));
+        try {
+            check("setns", Libc.setns(fd, 0));
+        } finally {
+            close(fd);
+        }
+    }
+
+    @Override
     public Pipe pipe() throws ErrnoException {
         int[] fds = new int[2];
         check("pipe", Libc.pipe2(fds, O_CLOEXEC));

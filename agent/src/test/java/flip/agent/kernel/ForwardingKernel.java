@@ -64,6 +64,11 @@ public class ForwardingKernel implements Kernel {
     }
 
     @Override
+    public void setns(Path namespace) throws ErrnoException {
+        delegate.setns(namespace);
+    }
+
+    @Override
     public Pipe pipe() throws ErrnoException {
         return delegate.pipe();
     }

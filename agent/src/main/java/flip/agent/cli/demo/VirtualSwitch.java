@@ -1,14 +1,22 @@
 package flip.agent.cli.demo;
 
+import com.google.common.net.InetAddresses;
+import com.google.common.util.concurrent.Futures;
 import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.demo.DemoNetwork.Connection;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.NativeKernel;
 import flip.agent.os.ProcessLauncher;
+import flip.agent.os.Threads;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 
 /**
@@ -40,23 +48,6 @@ final class VirtualSwitch implements DemoNetwork {
                 ip link set eth0 up &&
                 nsenter -t "$switch" -n ip link set "$port" master lan0 "$state" &&
                 exec "$@"
-            """;
-
-    /**
-     * Joins standard input and output to a port. Java cannot enter a namespace; the driver needs
-     * Perl anyway.
-     */
-    private static final String DIAL =
-            """
-            use IO::Socket::INET;
-            use IO::Select;
-            my $agent = IO::Socket::INET->new("127.0.0.1:$ARGV[0]") or exit 1;
-            my $sources = IO::Select->new($agent, \\*STDIN);
-            $| = 1;
-            while (my ($from) = $sources->can_read) {
-                sysread($from, my $bytes, 65536) or exit;
-                print { $from == $agent ? *STDOUT : $agent } $bytes;
-            }
             """;
 
     /** The driver sets the prefix 32. The own address of a host has 24. */
@@ -109,11 +100,16 @@ final class VirtualSwitch implements DemoNetwork {
 
     @Override
     public Connection dial(Process host, int port) throws IOException {
-        List<String> command =
-                List.of("nsenter", "-t", "" + host.pid(), "-n", "perl", "-e", DIAL, "" + port);
-        // A warning, such as one about the locale, must not get into the answer.
-        Process pipe = ProcessLauncher.helper(command).redirectErrorStream(false).start();
-        return new Connection(pipe.getInputStream(), pipe.getOutputStream(), pipe::destroy);
+        Kernel kernel = NativeKernel.load();
+        // A socket stays in the namespace of the thread that opened it.
+        FutureTask<Socket> dialed =
+                new FutureTask<>(
+                        () -> {
+                            kernel.setns(Path.of("/proc/" + host.pid() + "/ns/net"));
+                            return new Socket(InetAddresses.forString("127.0.0.1"), port);
+                        });
+        Threads.create("flip-demo-dial", dialed).start();
+        return Connection.of(Futures.getChecked(dialed, IOException.class));
     }
 
     @Override
