@@ -136,6 +136,31 @@ class AddressDriverTranscriptTest {
     }
 
     @Test
+    void aStuckSystemIsReleasedWithTheDownOfItsLastAddress() throws IOException {
+        host.refusesRemovals = true;
+        host.at(0, "renew ip 1000", ALIVE, "4 alive ip 192.0.2.2" + ON_LO);
+        host.at(1100, () -> host.refusesRemovals = false);
+        host.at(1200, "renew ip 9000", DOWN, ALIVE);
+        host.at(1300, "5 down ip 192.0.2.2" + ON_LO, ALIVE);
+        host.at(1400, DOWN);
+
+        assertThat(runUntil(2500)).isEqualTo(0);
+
+        assertThat(host.transcript)
+                .endsWith(
+                        "1200: removes 192.0.2.1",
+                        "1200: 3 ok",
+                        "1200: 2 failed ip is not yet released",
+                        "1300: removes 192.0.2.2",
+                        "1300: released ip",
+                        "1300: 5 ok",
+                        "1300: adds 192.0.2.1",
+                        "1300: 2 ok",
+                        "1400: removes 192.0.2.1",
+                        "1400: 3 ok");
+    }
+
+    @Test
     void anAddressWhoseAckWasLostIsReleasedBeforeTheWill() throws IOException {
         host.losesAcks = true;
         host.at(0, WILL, ALIVE);
