@@ -174,7 +174,8 @@ final class Agent {
         try (StateFile file = openDataDir();
                 DriverRegistry drivers =
                         new DriverRegistry(programs.folders(), settings.dataDir());
-                AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir());
+                AddressWatch watch =
+                        new AddressWatch(programs.folders(), settings.dataDir(), drivers);
                 hooks;
                 ConfigReconciler configReconciler = commandExecutor.configReconciler();
                 EventJournal events = new EventJournal(settings.dataDir());

@@ -51,7 +51,7 @@ class PackageDependenciesTest {
             helper.driver -> kernel helper.io helper.net config.address
             helper.watch -> kernel helper.io helper.net config.address
             helper      -> kernel helper.io helper.driver helper.watch
-            driver      -> script disk api telemetry
+            driver      -> script disk api telemetry kernel helper.io helper.driver
             plugins     -> script api telemetry
             address     -> api driver script config telemetry
             hooks       -> script plugins config api telemetry
@@ -65,7 +65,7 @@ class PackageDependenciesTest {
             http        -> api config telemetry
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump kernel net
-            cli.doctor  -> cli.common api config config.json net script
+            cli.doctor  -> cli.common api config config.json net script kernel
             cli.elect   -> cli.common api config driver script
             cli.init    -> cli.common config config.json
             cli.migrate -> cli.common config config.address config.json dump

@@ -3,6 +3,7 @@ package flip.agent.address;
 import flip.agent.api.EventCode;
 import flip.agent.driver.DriverMessage;
 import flip.agent.driver.DriverProcess;
+import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStarter;
 import flip.agent.driver.DriverTimeouts;
 import flip.agent.driver.ResidentProgram;
@@ -97,9 +98,13 @@ public final class AddressWatch implements AutoCloseable {
      *
      * @param folders in which the program is looked up
      * @param folder in which it runs
+     * @param drivers one of which may run the watch in its process
      */
-    public AddressWatch(ScriptResolver folders, Path folder) {
-        this(new DriverStarter(NAME, folders, folder)::startUnlocked, POLL_PERIOD, ANSWER_TIMEOUT);
+    public AddressWatch(ScriptResolver folders, Path folder, DriverRegistry drivers) {
+        this(
+                () -> new DriverStarter(NAME, folders, folder).startWatch(drivers),
+                POLL_PERIOD,
+                ANSWER_TIMEOUT);
     }
 
     public AddressWatch(Callable<DriverProcess> starter, Duration look, Duration answerTimeout) {

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 /**
  * One driver: its requests, leases, last will, and what it holds. When its process is gone, each
  * request fails, and each datum that it held is reported as lost. The release is then a request to
- * the next process, which is ready only when the former one and its children are gone (I3).
+ * the next process, which is ready only when the former one and its children are gone (I3). For
+ * flip's own driver, {@link FallbackRelease} is faster.
  */
 final class Driver implements ResidentProgram {
 
@@ -35,6 +36,7 @@ final class Driver implements ResidentProgram {
     private final DriverHoldings held = new DriverHoldings();
     private final DriverLeases leases = new DriverLeases();
     private final DriverLastWill will;
+    private final FallbackRelease fallback;
 
     /**
      * Whether a configuration names this driver. Empty until the first call of {@link #setWanted}.
@@ -64,7 +66,8 @@ final class Driver implements ResidentProgram {
      */
     private Optional<Long> nextClockNanos = Optional.empty();
 
-    Driver(String name, Duration replyTimeout) {
+    Driver(String name, Duration replyTimeout, FallbackRelease fallback) {
+        this.fallback = fallback;
         this.replyTimeout = replyTimeout;
         answerLimit = replyTimeout;
         this.name = name;
@@ -102,7 +105,13 @@ final class Driver implements ResidentProgram {
     void run(Run run, Consumer<RunOutcome> ended, Consumer<String> lost, long nowNanos) {
         DriverRequest request =
                 DriverRequest.of(
-                        run, answer -> ended.accept(held.outcome(run, answer, nowNanos, lost)));
+                        run,
+                        answer -> {
+                            if (answer.ok()) {
+                                fallback.onSucceeded(run);
+                            }
+                            ended.accept(held.outcome(run, answer, nowNanos, lost));
+                        });
         if (closed || requests.isFull()) {
             String why = closed ? "the agent is stopping" : "too many requests wait for it";
             request.failUnasked("driver %s is not asked: %s".formatted(name, why));
@@ -134,8 +143,8 @@ final class Driver implements ResidentProgram {
         closed = true;
         will.ends(); // Before its requests fail: a driver that owes the will back does not hang.
         held.forget();
-        requests.failSent("the agent is stopping");
-        requests.failWaiting("the agent is stopping");
+        requests.failSent("the agent is stopping", run -> false);
+        requests.failWaiting("the agent is stopping", run -> false);
     }
 
     @Override
@@ -148,6 +157,14 @@ final class Driver implements ResidentProgram {
         }
         boolean needless = wanted.isPresent() && held.isEmpty() && !will.isHandedOver();
         return needless ? Demand.NONE : Demand.OPTIONAL;
+    }
+
+    @Override
+    public void onProcess(DriverProcess process) {
+        fallback.use(process.cleanup());
+        if (wanted.orElse(false)) {
+            fallback.prepare();
+        }
     }
 
     @Override
@@ -235,7 +252,10 @@ final class Driver implements ResidentProgram {
             // ends.
             askForClock(ReplyDeadline.prompt(answerLimit, true, nowNanos), nowNanos);
         }
-        while (ready && replace.isEmpty() && requests.isAnyWaiting()) {
+        if (!ready) {
+            fallback.serve(requests);
+        }
+        while (ready && !fallback.isRunning() && replace.isEmpty() && requests.isAnyWaiting()) {
             send(requests.next(), nowNanos);
         }
         List<Directive> due = List.copyOf(orders);
@@ -249,6 +269,7 @@ final class Driver implements ResidentProgram {
             // ended.
             request.refuseUnleased("driver %s is another process by now".formatted(name));
         } else if (leases.allow(request, nowNanos)) {
+            request.run().ifPresent(fallback::onSent);
             sendLine(requests.send(request, nowNanos));
         } else {
             request.refuseUnleased("driver %s is not asked: %s".formatted(name, DriverLeases.NONE));
@@ -270,10 +291,12 @@ final class Driver implements ResidentProgram {
         ready = false;
         nextClockNanos = Optional.empty();
         will.ends();
-        requests.failSent(reason);
+        fallback.onExit();
+        requests.failSent(reason, fallback::covers);
         held.allLost(reason);
         if (!wasReady) {
-            requests.failWaiting(reason); // The next process may never be ready either.
+            // The next process may never be ready either.
+            requests.failWaiting(reason, fallback::covers);
         }
     }
 }

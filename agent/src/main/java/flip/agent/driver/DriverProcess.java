@@ -52,6 +52,7 @@ public final class DriverProcess {
 
     private final Process process;
     private final Optional<Path> lock;
+    private final HelperHandshake helper;
     private final BlockingQueue<String> unwritten = new LinkedBlockingQueue<>(MAX_UNREAD);
 
     /** Wakes the thread that writes. */
@@ -70,6 +71,7 @@ public final class DriverProcess {
     DriverProcess(Process process, Optional<Path> lock) {
         this.process = process;
         this.lock = lock;
+        helper = new HelperHandshake(process);
     }
 
     /**
@@ -87,6 +89,7 @@ public final class DriverProcess {
         lock.ifPresent(each -> command.add(each.toString()));
         ProcessBuilder builder = ProcessLauncher.userProgram(command).directory(folder.toFile());
         builder.environment().putAll(HelperLauncher.environment());
+        builder.environment().put("FLIP_AGENT_PID", Long.toString(ProcessHandle.current().pid()));
         return new DriverProcess(builder.start(), lock);
     }
 
@@ -105,6 +108,19 @@ public final class DriverProcess {
 
     long pid() {
         return process.pid();
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Returns how the agent can release what this process leaves, once it has said hello. */
+    Optional<Cleanup> cleanup() {
+        return lock.filter(it -> helper.isOwnDriver()).map(AddressCleanup::new);
+    }
+
+    Optional<DriverProcess> startEmbeddedWatch() {
+        return helper.startWatch().map(watch -> new DriverProcess(watch, Optional.empty()));
     }
 
     /** Returns the file that the process locks. */
@@ -137,7 +153,9 @@ public final class DriverProcess {
      * its number may belong to another one.
      */
     void kill() {
-        if (process.isAlive()) {
+        if (process instanceof EmbeddedWatch) {
+            process.destroy();
+        } else if (process.isAlive()) {
             HostProcesses.descendants(process.toHandle()).forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
@@ -172,7 +190,14 @@ public final class DriverProcess {
     }
 
     private void readAnswers(Listener listener) {
-        read(process.getInputStream(), MAX_LINE_BYTES, line -> listener.onLine(this, line));
+        read(
+                process.getInputStream(),
+                MAX_LINE_BYTES,
+                line -> {
+                    if (!helper.accept(line)) {
+                        listener.onLine(this, line);
+                    }
+                });
         closeInput(); // Who says nothing any more is asked for nothing any more.
         try {
             if (!awaitEnd(GRACE.toMillis())) {

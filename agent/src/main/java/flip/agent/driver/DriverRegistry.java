@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -148,6 +149,26 @@ public final class DriverRegistry implements AutoCloseable {
         named(driver).update(it -> it.will().takeBack());
     }
 
+    /**
+     * Starts the watch inside the process of the address driver. Waits while that process starts.
+     *
+     * @return nothing if there is no such process, or if it has had a watch before
+     */
+    public Optional<DriverProcess> startEmbeddedWatch() throws InterruptedException {
+        Optional<Supervisor<Driver>> driver = addressDriver();
+        return driver.isEmpty()
+                ? Optional.empty()
+                : driver.get().awaitHello().flatMap(DriverProcess::startEmbeddedWatch);
+    }
+
+    private synchronized Optional<Supervisor<Driver>> addressDriver() {
+        return wish.stream()
+                .flatMap(it -> it.names().stream())
+                .filter(name -> name.contains("ip_driver"))
+                .findFirst()
+                .map(this::named);
+    }
+
     /** Closes the input of all drivers, and waits a little until they have released everything. */
     @Override
     public void close() {
@@ -173,12 +194,18 @@ public final class DriverRegistry implements AutoCloseable {
         threads.shutdown();
     }
 
-    private Supervisor<Driver> named(String name) {
+    private synchronized Supervisor<Driver> named(String name) {
         return drivers.computeIfAbsent(name, this::made);
     }
 
     private Supervisor<Driver> made(String name) {
-        Driver driver = new Driver(name, timeouts.reply());
+        FallbackRelease fallback =
+                new FallbackRelease(
+                        task -> {
+                            Future<?> unused = threads.schedule(Duration.ZERO, task);
+                        },
+                        task -> named(name).update(it -> task.run()));
+        Driver driver = new Driver(name, timeouts.reply(), fallback);
         driver.node(node);
         Supervisor<Driver> made =
                 new Supervisor<>(

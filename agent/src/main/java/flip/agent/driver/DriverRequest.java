@@ -49,6 +49,10 @@ final class DriverRequest {
         return new DriverRequest(Optional.empty(), text, answered);
     }
 
+    Optional<Run> run() {
+        return run;
+    }
+
     boolean isRun() {
         return run.isPresent();
     }

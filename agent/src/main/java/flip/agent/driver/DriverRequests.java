@@ -3,6 +3,7 @@ package flip.agent.driver;
 import com.google.common.collect.Lists;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.script.ScriptRunner;
+import flip.systems.Run;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +47,10 @@ final class DriverRequests {
 
     boolean isAnyUrgentWaiting() {
         return isAnyWaiting() && waiting.stream().anyMatch(DriverRequest::isUrgent);
+    }
+
+    Stream<Run> waitingRuns() {
+        return waiting.stream().flatMap(request -> request.run().stream());
     }
 
     /** Adds a run that waits until the driver is ready. The limit counts from now. */
@@ -159,21 +165,37 @@ final class DriverRequests {
     }
 
     /**
-     * Fails all requests that an ended process has not answered. Urgent ones wait again, before all
-     * others.
+     * Fails all requests that an ended process has not answered. Urgent ones, and the runs to keep,
+     * wait again before all others.
      */
-    void failSent(String reason) {
+    void failSent(String reason, Predicate<Run> keep) {
         List<DriverRequest> requests = List.copyOf(sent.values());
         sent.clear();
-        List<DriverRequest> urgent = requests.stream().filter(DriverRequest::isUrgent).toList();
-        Lists.reverse(urgent).forEach(waiting::addFirst);
-        requests.stream().filter(each -> !each.isUrgent()).forEach(each -> each.fail(reason));
-        urgent.forEach(DriverRequest::sendAgain);
+        Predicate<DriverRequest> waitsAgain =
+                each -> each.isUrgent() || each.run().filter(keep).isPresent();
+        List<DriverRequest> kept = requests.stream().filter(waitsAgain).toList();
+        Lists.reverse(kept).forEach(waiting::addFirst);
+        requests.stream().filter(waitsAgain.negate()).forEach(each -> each.fail(reason));
+        kept.forEach(DriverRequest::sendAgain);
     }
 
-    void failWaiting(String reason) {
-        List<DriverRequest> requests = List.copyOf(waiting);
-        waiting.clear();
-        requests.forEach(request -> request.failUnasked(reason));
+    void failWaiting(String reason, Predicate<Run> keep) {
+        removeWaiting(keep.negate()).forEach(request -> request.failUnasked(reason));
+    }
+
+    /** Answers the waiting runs that were carried out without a process. */
+    void succeedWaiting(Predicate<Run> done) {
+        removeWaiting(done)
+                .forEach(
+                        request ->
+                                request.answer(
+                                        new DriverMessage.Answer(0, DriverMessage.Verdict.OK, "")));
+    }
+
+    private List<DriverRequest> removeWaiting(Predicate<Run> which) {
+        Predicate<DriverRequest> matches = request -> request.run().filter(which).isPresent();
+        List<DriverRequest> removed = waiting.stream().filter(matches).toList();
+        waiting.removeIf(matches);
+        return removed;
     }
 }

@@ -67,6 +67,16 @@ public final class DriverStarter {
         return start(program(), Optional.empty());
     }
 
+    /** Starts the watch. The shipped one runs inside the address driver, if there is one. */
+    public DriverProcess startWatch(DriverRegistry drivers)
+            throws IOException, InterruptedException {
+        Optional<DriverProcess> embedded =
+                HelperLauncher.isShipped(program(), "ip_watch.sh")
+                        ? drivers.startEmbeddedWatch()
+                        : Optional.empty();
+        return embedded.isPresent() ? embedded.get() : startUnlocked();
+    }
+
     private Path program() throws IOException {
         Found found = folders.find(name);
         if (found instanceof Found.Missing nothing) {

@@ -1,5 +1,7 @@
 package flip.agent.driver;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +40,12 @@ public final class HelperLauncher {
             }
         }
         return variables;
+    }
+
+    /** Returns whether a file is this script of flip, or an unchanged copy. */
+    static boolean isShipped(Path file, String script) throws IOException {
+        Path shipped = Path.of(home(), "scripts", script);
+        return Files.isReadable(shipped) && Files.mismatch(file, shipped) < 0;
     }
 
     private static Optional<String> inherited(String name) {

@@ -39,6 +39,9 @@ public interface ResidentProgram {
 
     Demand demand();
 
+    /** Names the process that has said hello, before {@link #onHello}. */
+    default void onProcess(DriverProcess process) {}
+
     /** Called when a new process has said hello. The words say what it can do. */
     void onHello(String words, long nowNanos);
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -80,6 +81,9 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     private boolean closed;
 
+    /** Whether the last process was never ready, and no other has said hello since. */
+    private boolean startFailed;
+
     /** Whether the process was killed because the next one is needed at once. */
     private boolean urgent;
 
@@ -140,6 +144,19 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         last.accept(program);
         process.ifPresent(DriverProcess::closeInput);
         return process;
+    }
+
+    /** Waits for a living process that has said hello. Gives up when a start fails. */
+    synchronized Optional<DriverProcess> awaitHello() throws InterruptedException {
+        long deadline = System.nanoTime() + 2 * timeouts.hello().toNanos();
+        while (!closed && !startFailed && deadline - System.nanoTime() > 0) {
+            if ((phase == Phase.GREETED || phase == Phase.READY)
+                    && process.orElseThrow().isAlive()) {
+                return process;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+        return Optional.empty();
     }
 
     /** Returns the state for the operator. */
@@ -275,6 +292,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         if (urgent) {
             backoff.none();
         }
+        startFailed = readyNanos.isEmpty();
+        notifyAll();
         readyNanos = Optional.empty();
         urgent = false;
         step();
@@ -380,8 +399,11 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         words = DriverMessage.shown(said.words());
         output.greeted(from.pid(), words);
         phase = Phase.GREETED;
+        startFailed = false;
         changedNanos = Optional.of(now);
+        program.onProcess(from);
         program.onHello(said.words(), now);
+        notifyAll();
     }
 
     private synchronized void babbles(DriverProcess which) {

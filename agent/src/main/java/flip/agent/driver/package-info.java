@@ -3,6 +3,7 @@
  * supervision.
  *
  * <p>May use the core, {@code os}, {@code api}, {@code telemetry}, {@code script} and {@code disk}.
+ * The cleanup after a dead helper also uses {@code kernel} and {@code helper}.
  */
 @NullMarked
 package flip.agent.driver;

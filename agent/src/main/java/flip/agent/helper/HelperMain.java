@@ -7,10 +7,12 @@ import flip.agent.helper.io.Log;
 import flip.agent.helper.watch.Watch;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
+import flip.agent.os.JnaLoader;
 import flip.agent.os.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Entry point of the helper process. */
@@ -29,17 +31,31 @@ public final class HelperMain {
         }
         int exitCode = 1;
         try {
-            exitCode = serve(wrapper.apply(NativeKernel.load()), arguments);
+            if (arguments.equals(List.of("unpack"))) {
+                JnaLoader.install();
+                exitCode = 0;
+            } else {
+                exitCode = serve(wrapper.apply(NativeKernel.load()), arguments);
+            }
         } catch (IOException e) {
             System.err.println("flip helper: " + e.getMessage());
         }
         Runtime.getRuntime().halt(exitCode);
     }
 
+    private static boolean isChildOfAgent() {
+        Optional<ProcessHandle> parent = ProcessHandle.current().parent();
+        return parent.isPresent()
+                && Long.toString(parent.get().pid()).equals(System.getenv("FLIP_AGENT_PID"));
+    }
+
     private static int serve(Kernel kernel, List<String> arguments) throws IOException {
         if (arguments.size() == 2 && arguments.get(0).equals("driver")) {
             Log log = Log.toStandardError(kernel, "ip_driver");
             LineChannel agent = new LineChannel(kernel, log, 0, 1);
+            if (isChildOfAgent()) {
+                WatchThread.offer(kernel, agent);
+            }
             DriverLock lock = DriverLock.open(kernel, Path.of(arguments.get(1)));
             return lock.acquire(agent) ? new AddressDriver(kernel, log, agent, lock).run() : 1;
         }

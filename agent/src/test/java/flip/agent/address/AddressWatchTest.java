@@ -4,6 +4,7 @@ import static flip.agent.address.FakeWatch.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import flip.agent.driver.DriverRegistry;
 import flip.agent.script.ScriptResolver;
 import flip.systems.Event;
 import java.io.IOException;
@@ -254,7 +255,8 @@ class AddressWatchTest {
                             }
                             return true;
                         });
-        try (AddressWatch watch = new AddressWatch(broken, folder)) {
+        try (DriverRegistry drivers = new DriverRegistry(broken, folder);
+                AddressWatch watch = new AddressWatch(broken, folder, drivers)) {
             watch.setWanted(true);
 
             await().atMost(TIMEOUT).until(() -> watch.problem().isPresent());

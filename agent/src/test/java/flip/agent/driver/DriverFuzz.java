@@ -202,7 +202,7 @@ public final class DriverFuzz {
         Supervisor<Driver> driver =
                 new Supervisor<>(
                         NAME,
-                        new Driver(NAME, LONG),
+                        new Driver(NAME, LONG, new FallbackRelease(Runnable::run, Runnable::run)),
                         () -> {
                             await(allAsked);
                             return new DriverProcess(process, Optional.of(Path.of("lock")));

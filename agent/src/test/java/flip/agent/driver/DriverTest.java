@@ -22,7 +22,11 @@ class DriverTest {
     private static final Directive HANGS =
             new Directive.Replace("does not answer within 250 ms", true);
 
-    private final Driver driver = new Driver("fake", DriverTimeouts.DEFAULT.reply());
+    private final Driver driver =
+            new Driver(
+                    "fake",
+                    DriverTimeouts.DEFAULT.reply(),
+                    new FallbackRelease(Runnable::run, Runnable::run));
     private final List<String> told = new ArrayList<>();
     private long now = System.nanoTime();
 

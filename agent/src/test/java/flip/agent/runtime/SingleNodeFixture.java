@@ -123,7 +123,7 @@ public final class SingleNodeFixture {
                 DriverRegistry drivers =
                         new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
                 AddressWatch watch =
-                        new AddressWatch(new ScriptResolver(List.of(folder)), folder)) {
+                        new AddressWatch(new ScriptResolver(List.of(folder)), folder, drivers)) {
             Plugins plugins = Plugins.load(settings.pluginsDir());
             NodeServices nodeServices =
                     new NodeServices(

@@ -128,6 +128,16 @@ class DrivenClusterTest {
         fixture.awaitTable(ALL_UP);
         fixture.awaitAnswer(FIRST, "flip1");
 
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                !agent.lines(
+                                                Pattern.compile(
+                                                        "ip_watch, process "
+                                                                + driver("flip1")
+                                                                + ", is ready"))
+                                        .isEmpty());
+        assertThat(ProcessHandle.of(agent.pid()).orElseThrow().children()).hasSize(1);
         // It is held by the new one: that gives it back.
         agent.kill();
         fixture.awaitTable(FLIP_HAS_BOTH);

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A server lacks a program that its driver needs. */
 @NeedsNamespaces
 class MissingProgramTest {
-    /** In a file system of its own. */
-    private static final String WITHOUT_PERL = "mount --bind /dev/null \"$(command -v perl)\"";
+    /** The helper finds no native library. */
+    private static final String WITHOUT_HELPER = "export FLIP_HELPER_OPTIONS=-Dos.arch=unknown";
 
     private static final String WITHOUT_NFT = "mount --bind /dev/null \"$(command -v nft)\"";
 
@@ -27,7 +27,7 @@ class MissingProgramTest {
         fixture.awaitAnswer(FIRST, "flip");
 
         fixture.host("flip1").boot();
-        fixture.agents().startAfter("flip1", WITHOUT_PERL);
+        fixture.agents().startAfter("flip1", WITHOUT_HELPER);
 
         fixture.awaitStatus(
                 "flip2",
@@ -36,6 +36,7 @@ class MissingProgramTest {
                                 .anyMatch(it -> it.contains("is not given to flip1")));
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitAnswer(SECOND, "flip");
+        fixture.awaitProblem("flip1", "no native library for linux-unknown: use scripts");
         fixture.assertNothingMovesFor(Duration.ofSeconds(8));
 
         // Without nft the driver works, so the server comes last, and is still a standby.

@@ -53,11 +53,17 @@ class SystemdTest {
     @Test
     void theUnitAcquiresReloadsSurvivesAKillAndStops() {
         host.run("echo FLIP_ARCHIVE=now >>/etc/default/flip");
+        host.write(
+                "/etc/systemd/system/flip.service.d/noexec.conf",
+                "[Service]\nTemporaryFileSystem=\nTemporaryFileSystem=/tmp:noexec /dev/shm:noexec");
+        host.run("systemctl daemon-reload");
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.run("systemctl start flip");
         awaitAddresses("10.0.1.1", "fd00::1", "10.0.2.1");
         assertThat(host.run("nft list ruleset")).contains("10.0.1.1 timeout");
         assertThat(host.run("cat /proc/" + AGENT + "/maps")).contains("/var/cache/flip/flip-");
+        assertThat(host.run("cat /proc/$(cat /var/lib/flip/ip_driver.lock)/maps"))
+                .contains("/var/cache/flip/flip-", "/usr/lib/flip/lib/jna-");
         assertThat(doctor()).contains("flip.service runs `flip release`").doesNotContain("sandbox");
 
         configure(2, "/var/lib/flip", "ip_up", "10.0.2.2");

@@ -17,6 +17,7 @@ import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.json.Problem;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.io.PrintWriter;
@@ -116,6 +117,17 @@ public final class DoctorCommand implements Callable<Integer> {
                         .toList();
         List<SystemSpec> addresses = systems.stream().filter(DoctorCommand::usesOurTools).toList();
         findings.addAll(new HostCheck(addresses, path()).findings());
+        boolean needsHelper =
+                systems.stream()
+                        .anyMatch(
+                                spec ->
+                                        spec.resourceAgent() instanceof ResourceAgent.Driver driver
+                                                && (usesOurTools(spec)
+                                                        || driver.named()
+                                                                .equals(ResourceAgent.JOBS)));
+        if (needsHelper || !addresses.isEmpty()) {
+            findings.add(HelperCheck.finding(needsHelper, !addresses.isEmpty()));
+        }
         findings.addAll(
                 OtherInterfacesCheck.findings(
                         WatchedAddresses.all(settings.clusterSpec(), settings.self())));

@@ -81,13 +81,6 @@ final class HostCheck {
                         hasDriver || !isThere("ifconfig"),
                         hasDriver ? "ip_driver does not start" : "the scripts need it, or ifconfig",
                         "iproute2"),
-                program(
-                        "perl",
-                        hasDriver,
-                        hasDriver
-                                ? "ip_driver does not start"
-                                : "addresses are announced late or not at all",
-                        "perl-base"),
                 tool);
     }
 

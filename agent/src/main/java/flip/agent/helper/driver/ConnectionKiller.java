@@ -171,6 +171,7 @@ public final class ConnectionKiller implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        released.clear(); // In the agent, a late step outlives the lock.
     }
 
     private List<InetAddress> markReleased(Set<InetAddress> addresses) {

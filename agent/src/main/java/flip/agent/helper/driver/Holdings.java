@@ -107,7 +107,7 @@ public final class Holdings implements AutoCloseable {
      * Runs the code of a takeover and a release for an address on no interface. So the first real
      * ones are fast, and need no disk.
      */
-    private void rehearse() {
+    public void rehearse() {
         Request request = new Request("", "0.0.0.1", "{\"interface\":\"lo\"}");
         VirtualAddress nowhere = new VirtualAddress(parse(request), 0);
         acquire(List.of());

@@ -186,12 +186,12 @@ class DoctorCommandTest {
         assertThat(without)
                 .filteredOn(each -> each.level() == Level.FAIL)
                 .extracting(Finding::check)
-                .contains("ip", "perl", "nft");
-        for (String program : List.of("ip", "perl", "nft")) {
+                .contains("ip", "nft");
+        for (String program : List.of("ip", "nft")) {
             script(program, folder.resolve(program));
         }
         assertThat(new HostCheck(systems, List.of(folder)).findings())
-                .filteredOn(each -> List.of("ip", "perl", "nft").contains(each.check()))
+                .filteredOn(each -> List.of("ip", "nft").contains(each.check()))
                 .allMatch(each -> each.level() == Level.OK);
     }
 

@@ -1,0 +1,67 @@
+package flip.agent.cli.doctor;
+
+import flip.agent.kernel.ErrnoException;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.NativeKernel;
+import java.io.IOException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks that the helper can work on this host: native library, kernel, raw sockets. */
+final class HelperCheck {
+    private static final String NAME = "helper";
+    private static final Pattern RELEASE = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
+
+    private HelperCheck() {}
+
+    /**
+     * Checks this host.
+     *
+     * @param needed false if only scripts run here, which work without the helper
+     * @param hasAddresses false if it only runs jobs
+     */
+    static Finding finding(boolean needed, boolean hasAddresses) {
+        try {
+            Kernel kernel = NativeKernel.load();
+            return hasAddresses
+                    ? forAddresses(kernel, System.getProperty("os.version"), needed)
+                    : Finding.ok(NAME, "can run here");
+        } catch (IOException e) {
+            String sentence = String.valueOf(e.getMessage());
+            int remedy = sentence.lastIndexOf(": "); // Each of these messages ends with one.
+            return remedy < 0
+                    ? problem(needed, sentence, "install flip again")
+                    : problem(
+                            needed, sentence.substring(0, remedy), sentence.substring(remedy + 2));
+        }
+    }
+
+    static Finding forAddresses(Kernel kernel, String release, boolean needed) {
+        try {
+            kernel.close(kernel.socket(Kernel.AF_PACKET, Kernel.SOCK_DGRAM, 0));
+        } catch (ErrnoException e) {
+            return problem(
+                    needed,
+                    "cannot announce or watch addresses: " + e.getMessage(),
+                    e.errno() == ErrnoException.EPERM
+                            ? "run the agent as root or with CAP_NET_RAW, and this command, too"
+                            : "use a kernel and a sandbox that allow AF_PACKET");
+        }
+        Matcher version = RELEASE.matcher(release);
+        // 4.10 brought the fib expression of nftables.
+        if (needed
+                && version.lookingAt()
+                && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2))
+                        < 4_010) {
+            return Finding.warn(
+                    NAME,
+                    "Linux " + release + " may be too old for kernel leases",
+                    "use Linux 4.10 or later");
+        }
+        return Finding.ok(NAME, "can run here");
+    }
+
+    private static Finding problem(boolean needed, String found, String remedy) {
+        return needed ? Finding.fail(NAME, found, remedy) : Finding.warn(NAME, found, remedy);
+    }
+}

@@ -1,0 +1,43 @@
+package flip.agent.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.agent.cli.doctor.Finding.Level;
+import flip.agent.kernel.ErrnoException;
+import flip.agent.kernel.ForwardingKernel;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.NativeKernel;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class HelperCheckTest {
+    private static Kernel kernel(boolean privileged) throws IOException {
+        return new ForwardingKernel(NativeKernel.load()) {
+            @Override
+            public int socket(int domain, int type, int protocol) throws ErrnoException {
+                if (!privileged) {
+                    throw new ErrnoException("socket", ErrnoException.EPERM);
+                }
+                return super.socket(AF_INET, type, protocol);
+            }
+        };
+    }
+
+    @Test
+    void aMissingPrivilegeFailsTheDriverAndWarnsScripts() throws IOException {
+        Finding finding = HelperCheck.forAddresses(kernel(false), "6.1.0", true);
+
+        assertThat(finding.level()).isEqualTo(Level.FAIL);
+        assertThat(finding.toString()).contains("CAP_NET_RAW");
+        assertThat(HelperCheck.forAddresses(kernel(false), "6.1.0", false).level())
+                .isEqualTo(Level.WARN);
+    }
+
+    @Test
+    void anOldKernelIsNamed() throws IOException {
+        assertThat(HelperCheck.forAddresses(kernel(true), "4.9.0-19", true).found())
+                .contains("4.9.0-19", "too old");
+        assertThat(HelperCheck.forAddresses(kernel(true), "4.10.0", true).level())
+                .isEqualTo(Level.OK);
+    }
+}

@@ -1,0 +1,86 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The owner's helper ends, and no other takes its place. No kernel lease protects the address. */
+@NeedsNamespaces
+class DeadHelperTest {
+    private static final String HANGS = "read -r never; exit 1";
+    private static final String FAILS = "exit 1";
+
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+
+    @Test
+    void anAgentThatIsCutOffReleasesBeforeTheTakeover() throws IOException {
+        ProcessHandle helper = startWithSuccessorThat(HANGS);
+        long killed = System.nanoTime();
+
+        fixture.segment()
+                .cut(
+                        List.of(fixture.host("flip1")),
+                        fixture.lab().hosts().others(fixture.host("flip1")));
+        helper.destroyForcibly();
+
+        assertMovedSince(killed);
+    }
+
+    @Test
+    @Tag("long")
+    void theAddressMovesIfTheNextHelperFails() throws IOException {
+        ProcessHandle helper = startWithSuccessorThat(FAILS);
+        long killed = System.nanoTime();
+
+        helper.destroyForcibly();
+
+        assertMovedSince(killed);
+    }
+
+    @Test
+    @Tag("long")
+    void theAddressMovesIfTheHelperAndTheNextOneHang() throws IOException {
+        ProcessHandle helper = startWithSuccessorThat(HANGS);
+        long stopped = System.nanoTime();
+
+        Netns.signal(Math.toIntExact(helper.pid()), Daemon.STOP);
+
+        assertMovedSince(stopped);
+    }
+
+    /** Returns the helper of flip1. Each later start of it runs these commands instead. */
+    private ProcessHandle startWithSuccessorThat(String commands) throws IOException {
+        fixture.documented(Timings.TOLERANT)
+                .policy("stop")
+                .driver("ip_driver")
+                .system(ClusterFile.SYSTEM)
+                .addProperty("kernel_lease", false);
+        Path shipped = Repository.root().resolve("scripts/ip_driver.sh");
+        Path copy = Files.copy(shipped, fixture.agents().folder().resolve("driver"));
+        Daemon agent = fixture.agents().startAfter("flip1", "mount --bind " + copy + " " + shipped);
+        fixture.agents().start("flip");
+        fixture.agents().start("flip2");
+        fixture.awaitAllUp();
+        assertThat(agent.awaitLine(Pattern.compile("ip_driver has the last will"), TIMEOUT))
+                .isTrue();
+        Files.writeString(copy, "#!/bin/sh\n" + commands);
+        Path lock = fixture.agents().dataDir("flip1").resolve("ip_driver.lock");
+        return ProcessHandle.of(Long.parseLong(Files.readString(lock).strip())).orElseThrow();
+    }
+
+    private void assertMovedSince(long moment) {
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.assertNeverOnTwoSince(moment);
+    }
+}
