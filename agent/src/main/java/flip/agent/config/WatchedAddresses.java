@@ -1,6 +1,8 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import flip.agent.config.address.VirtualMac;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
@@ -90,6 +92,18 @@ public final class WatchedAddresses {
     /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
     public static boolean isBuiltIn(SystemSpec spec) {
         return AddressSystems.isTool(spec.resourceAgent().name(Verb.ALIVE));
+    }
+
+    /**
+     * Returns a config for the watch. For a program of the user, {@code mac} names no link of flip.
+     */
+    public static String configForWatch(SystemSpec spec, String configJson) {
+        if (!configJson.contains("\"mac\"") || isBuiltIn(spec)) {
+            return configJson;
+        }
+        JsonObject config = JsonParser.parseString(configJson).getAsJsonObject();
+        config.remove("mac");
+        return config.toString();
     }
 
     /** Names of all such data that yield to another host. */

@@ -74,6 +74,13 @@ final class WatchAdapter {
         }
     }
 
+    private String configOf(Run run) {
+        SystemSpec spec = clusterSpec.systems().get(run.system());
+        return spec == null
+                ? run.configJson()
+                : WatchedAddresses.configForWatch(spec, run.configJson());
+    }
+
     private boolean isWatched(Run run) {
         return Optional.ofNullable(clusterSpec.systems().get(run.system()))
                 .map(SystemSpec::kind)
@@ -88,7 +95,7 @@ final class WatchAdapter {
      */
     Run beforeScript(Run run) {
         return alives.containsKey(run.id())
-                        && watch.expect(run.system(), run.datum(), run.configJson())
+                        && watch.expect(run.system(), run.datum(), configOf(run))
                 ? run.withVariable("FLIP_ANNOUNCED", "1")
                 : run;
     }
@@ -98,7 +105,7 @@ final class WatchAdapter {
         Run run = alives.remove(id);
         if (run != null && runOutcome instanceof RunOutcome.Succeeded) {
             held.add(new DatumName(run.system(), run.datum()));
-            watch.watch(run.system(), run.datum(), run.configJson());
+            watch.watch(run.system(), run.datum(), configOf(run));
         } else if (run != null) {
             watch.cancelExpected(run.system(), run.datum());
         }

@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.systems.catalog.SystemSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,23 @@ class VirtualMacCheckTest {
             strings = {"'a': {'mac': '02:00:00:00:00:51'}", "'b': {'mac': '02:00:00:00:00:5a'}"})
     void aServerCannotHaveAMacOfItsOwn(String config) {
         assertThat(errors(DRIVER + ONE, "", config)).contains("would not move to server");
+    }
+
+    @Test
+    void theWatchDoesNotGetTheMacOfAUsersOwnScript() {
+        String config = "{\"interface\":\"eth0\",\"mac\":\"random\"}";
+        SystemSpec shipped =
+                Fixtures.clusterSpec(Fixtures.documented()).systems().values().asList().get(0);
+        SystemSpec own =
+                Fixtures.clusterSpec(Fixtures.documented().replace("ip_up", "own_up"))
+                        .systems()
+                        .values()
+                        .asList()
+                        .get(0);
+
+        assertThat(WatchedAddresses.configForWatch(shipped, config)).isEqualTo(config);
+        assertThat(WatchedAddresses.configForWatch(own, config))
+                .isEqualTo("{\"interface\":\"eth0\"}");
     }
 
     @Test

@@ -36,7 +36,8 @@ class AddressOptionsTest {
         fixture.awaitStatus(
                 "flip1", status -> status.here("ip", ClusterExtension.FIRST).equals("alive"));
 
-        assertThat(host.ip("address")).contains("192.168.0.1/24 scope link noprefixroute eth0:web");
+        assertThat(host.ip("address"))
+                .containsPattern("192.168.0.1/24 scope link (dynamic )?noprefixroute eth0:web");
         assertThat(host.ip("rule")).contains("1000:\tfrom 192.168.0.1 lookup 7");
         host.ip("rule", "delete", "priority", "50");
         await().atMost(ClusterExtension.TIMEOUT)

@@ -28,8 +28,13 @@ record InterfaceSettings(Kernel kernel, String family, String name) {
         } catch (ErrnoException e) {
             throw new IOException(
                     "net.%s.conf.%s.%s cannot be set to %s: %s"
-                            .formatted(
-                                    family, name, key, value, ErrnoException.describe(e.errno())),
+                                    .formatted(
+                                            family,
+                                            name,
+                                            key,
+                                            value,
+                                            ErrnoException.describe(e.errno()))
+                            + "; /proc/sys/net must be writable",
                     e);
         }
     }
