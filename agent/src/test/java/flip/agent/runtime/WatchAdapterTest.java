@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.address.FakeWatch;
@@ -15,6 +16,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -136,6 +138,44 @@ class WatchAdapterTest {
         watchAdapter.ended(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
 
         assertThat(heard()).last().isEqualTo("unwatch ip 10.0.0.99");
+    }
+
+    @Test
+    void aWatchThatOffersItAnnouncesForScripts() throws IOException {
+        fake.close();
+        fake =
+                new FakeWatch(Files.createDirectory(folder.resolve("new")))
+                        .with("version", "1 expect");
+        watchAdapter = watching(settings("shard", "eth0"));
+        isReady();
+        Run alive = run(Verb.ALIVE, "10.0.0.1", ETH0);
+
+        assertThat(isAnnounced(run(Verb.DOWN, "10.0.0.1", ETH0))).isFalse();
+        assertThat(isAnnounced(run(Verb.ALIVE, "a job", ETH0))).isFalse();
+        assertThat(isAnnounced(alive)).isTrue();
+        watchAdapter.ended(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
+        assertThat(heard()).endsWith("expect ip 10.0.0.1 " + ON_ETH0, "unwatch ip 10.0.0.1");
+
+        fake.with("broken", "");
+        raises("10.0.0.9", ETH0); // It ends, and cannot start again.
+        await().atMost(FakeWatch.TIMEOUT).until(() -> fake.watch.problem().isPresent());
+        assertThat(isAnnounced(alive)).isFalse();
+    }
+
+    @Test
+    void anyOtherWatchHearsNothingOfScripts() {
+        isReady();
+        Run alive = run(Verb.ALIVE, "10.0.0.1", ETH0);
+
+        assertThat(isAnnounced(alive)).isFalse();
+        watchAdapter.ended(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
+
+        assertThat(heard()).last().isEqualTo("unwatch ip 10.0.0.99");
+    }
+
+    private boolean isAnnounced(Run run) {
+        watchAdapter.begins(run);
+        return "1".equals(watchAdapter.beforeScript(run).environment().get("FLIP_ANNOUNCED"));
     }
 
     @Test
