@@ -1,8 +1,8 @@
 package flip.agent.driver;
 
+import flip.agent.os.ProcFs;
 import flip.agent.os.ProcessLauncher;
 import flip.agent.os.Threads;
-import flip.agent.script.HostProcesses;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -156,7 +156,7 @@ public final class DriverProcess {
         if (process instanceof EmbeddedWatch) {
             process.destroy();
         } else if (process.isAlive()) {
-            HostProcesses.descendants(process.toHandle()).forEach(ProcessHandle::destroyForcibly);
+            ProcFs.descendants(process.toHandle()).forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
     }

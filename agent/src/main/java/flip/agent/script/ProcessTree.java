@@ -1,14 +1,10 @@
 package flip.agent.script;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import flip.agent.os.ProcFs;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 
 /**
  * A process and everything that it started: its descendants, and the processes that have the mark
@@ -21,7 +17,6 @@ final class ProcessTree {
     private static final int MAX_SCANS = 5;
 
     private static final long POLL_NANOS = 5_000_000;
-    private static final Pattern ENDED = Pattern.compile(" [ZXx] ");
 
     private final Set<ProcessHandle> known;
     private final HostProcesses processes;
@@ -82,7 +77,7 @@ final class ProcessTree {
      * host.
      */
     private synchronized boolean isGone() {
-        if (known.stream().anyMatch(ProcessTree::canStillAct)) {
+        if (known.stream().anyMatch(ProcFs::canStillAct)) {
             return false;
         }
         Set<ProcessHandle> strays = strays();
@@ -97,31 +92,10 @@ final class ProcessTree {
         return strays;
     }
 
-    /**
-     * Returns whether a process can still do anything. The kernel lists an ended process until its
-     * parent has asked for the exit code. For an orphan, that is the first process of the host or
-     * container, and some of those never ask.
-     */
-    static boolean canStillAct(ProcessHandle process) {
-        if (!process.isAlive()) {
-            return false;
-        }
-        try {
-            String stat =
-                    Files.readString(
-                            Path.of("/proc", Long.toString(process.pid()), "stat"),
-                            StandardCharsets.ISO_8859_1);
-            return !ENDED.matcher(stat.substring(stat.lastIndexOf(')') + 1)).lookingAt();
-        } catch (IOException e) {
-            // The process has gone, or this system has no such files. Then the JDK's answer counts.
-            return process.isAlive();
-        }
-    }
-
     /** Adds processes that were started since the last search. Returns whether there were any. */
     private boolean scan() {
         int before = known.size();
-        HostProcesses.addDescendants(known, known);
+        ProcFs.addDescendants(known, known);
         return known.size() > before;
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.os.ProcFs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,8 +86,8 @@ class HostProcessesTest {
 
             assertThat(processes.marked("one of a test")).containsExactly(process.toHandle());
             assertThat(processes.marked("one of a tes")).isEmpty();
-            assertThat(HostProcesses.children(SELF)).contains(process.toHandle());
-            assertThat(HostProcesses.children(process.toHandle())).isEmpty();
+            assertThat(ProcFs.children(SELF)).contains(process.toHandle());
+            assertThat(ProcFs.children(process.toHandle())).isEmpty();
         } finally {
             process.destroyForcibly();
         }

@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.os.ProcFs;
 import flip.systems.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,7 +130,7 @@ final class TestScripts implements AutoCloseable {
     /** The process whose id a script wrote into this file of the folder. */
     boolean isAlive(String pidFile) throws IOException {
         long pid = Long.parseLong(Files.readString(folder.resolve(pidFile)).strip());
-        return ProcessHandle.of(pid).map(ProcessTree::canStillAct).orElse(false);
+        return ProcessHandle.of(pid).map(ProcFs::canStillAct).orElse(false);
     }
 
     boolean has(String file) {

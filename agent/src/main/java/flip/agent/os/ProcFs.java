@@ -1,0 +1,192 @@
+package flip.agent.os;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+
+/** Reads processes from {@code /proc}. A process may end at any moment, so that is no error. */
+public final class ProcFs {
+    public static final Path ALL = Path.of("/proc");
+
+    /** More than the environment of any run. Each user can give a process one of gigabytes. */
+    private static final int MAX_BYTES = 512 * 1024;
+
+    /** Most reads of a process that starts another program, and the pause between two. */
+    private static final int MAX_READS = 50;
+
+    private static final Duration START_PAUSE = Duration.ofMillis(1);
+
+    /** Places of {@code vsize} and {@code env_end} after the name in {@code stat}: proc(5). */
+    private static final int MEMORY = 20;
+
+    private static final int ENVIRONMENT_END = 48;
+
+    /** Some kernels do not offer this file. */
+    private static final boolean HAS_CHILDREN =
+            Files.isReadable(ALL.resolve("thread-self").resolve("children"));
+
+    private static final Pattern ENDED = Pattern.compile(" [ZXx] ");
+
+    /**
+     * The scheduling of a process.
+     *
+     * @param foregroundGroup the process group that may read its terminal; -1 without a terminal
+     */
+    public record Status(boolean stopped, int group, int foregroundGroup, int nice) {}
+
+    private ProcFs() {}
+
+    /** Returns the folder of a process. */
+    public static Path folder(ProcessHandle process) {
+        return ALL.resolve(Long.toString(process.pid()));
+    }
+
+    /** Returns the status of a process, unless it is gone. */
+    public static Optional<Status> status(ProcessHandle process) {
+        List<String> fields = stat(folder(process));
+        return fields.size() <= MEMORY
+                ? Optional.empty()
+                : Optional.of(
+                        new Status(
+                                fields.get(0).equals("T"),
+                                Integer.parseInt(fields.get(2)),
+                                Integer.parseInt(fields.get(5)),
+                                Integer.parseInt(fields.get(16))));
+    }
+
+    private static List<String> stat(Path process) {
+        String stat = text(process.resolve("stat"));
+        return List.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1));
+    }
+
+    /**
+     * Returns the descendants of a process. Unlike the JDK, this reads no other process: any user
+     * can make that hang.
+     */
+    public static Set<ProcessHandle> descendants(ProcessHandle root) {
+        Set<ProcessHandle> found = new LinkedHashSet<>();
+        addDescendants(List.of(root), found);
+        return found;
+    }
+
+    /** Adds the descendants of processes to a set, parents first. */
+    public static void addDescendants(Collection<ProcessHandle> roots, Set<ProcessHandle> found) {
+        Deque<ProcessHandle> parents = new ArrayDeque<>(roots);
+        while (!parents.isEmpty()) {
+            children(parents.remove()).stream().filter(found::add).forEach(parents::add);
+        }
+    }
+
+    /**
+     * Returns the children of a process. Where the kernel has no list of children, all descendants.
+     */
+    public static List<ProcessHandle> children(ProcessHandle parent) {
+        if (!parent.isAlive()) {
+            return List.of(); // Its number may be another's.
+        }
+        if (!HAS_CHILDREN) {
+            return parent.descendants().toList();
+        }
+        List<ProcessHandle> children = new ArrayList<>();
+        for (Path thread : numbered(ALL.resolve(parent.pid() + "/task"))) {
+            for (String child : text(thread.resolve("children")).split(" ", -1)) {
+                if (!child.isEmpty()) {
+                    ProcessHandle.of(Long.parseLong(child)).ifPresent(children::add);
+                }
+            }
+        }
+        return children;
+    }
+
+    /**
+     * Returns the numbered folders in a folder. None where this is not a Linux, or the process is
+     * gone.
+     */
+    public static List<Path> numbered(Path folder) {
+        List<Path> all = new ArrayList<>();
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, "[0-9]*")) {
+            found.forEach(all::add);
+        } catch (IOException | DirectoryIteratorException e) {
+            return all;
+        }
+        return all;
+    }
+
+    /**
+     * Returns whether a process can still do anything. The kernel lists an ended process until its
+     * parent has asked for the exit code. For an orphan, that is the first process of the host or
+     * container, and some of those never ask.
+     */
+    public static boolean canStillAct(ProcessHandle process) {
+        if (!process.isAlive()) {
+            return false;
+        }
+        try {
+            String stat =
+                    Files.readString(
+                            Path.of("/proc", Long.toString(process.pid()), "stat"),
+                            StandardCharsets.ISO_8859_1);
+            return !ENDED.matcher(stat.substring(stat.lastIndexOf(')') + 1)).lookingAt();
+        } catch (IOException e) {
+            // The process has gone, or this system has no such files. Then the JDK's answer counts.
+            return process.isAlive();
+        }
+    }
+
+    /**
+     * Reads the environment of a process. The kernel shows none while the process starts another
+     * program, as the child of a script does at once.
+     */
+    public static String environment(Path process) {
+        int seenWithout = 0;
+        for (int reads = 0; reads < MAX_READS && seenWithout < 3; reads++) {
+            Optional<String> environment = readable(process.resolve("environ"));
+            // The stat of a process that flip may not read always looks like a start.
+            if (!environment.equals(Optional.of(""))) {
+                return environment.orElse("");
+            }
+            List<String> fields = stat(process);
+            if (fields.size() <= ENVIRONMENT_END || fields.get(MEMORY).equals("0")) {
+                break; // It has ended, or is a thread of the kernel.
+            } else if (fields.get(ENVIRONMENT_END).equals("0")) {
+                LockSupport.parkNanos(START_PAUSE.toNanos());
+            } else if (fields.get(ENVIRONMENT_END).equals(fields.get(ENVIRONMENT_END - 1))) {
+                seenWithout++; // It has none, or the kernel is just filling it in.
+            }
+        }
+        return "";
+    }
+
+    /** Returns the process of a folder, unless it is gone. */
+    public static Optional<ProcessHandle> handle(Path process) {
+        return ProcessHandle.of(Long.parseLong(String.valueOf(process.getFileName())));
+    }
+
+    /** Returns the text of a file. Empty when the process is gone, or belongs to another user. */
+    public static String text(Path file) {
+        return readable(file).orElse("");
+    }
+
+    private static Optional<String> readable(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return Optional.of(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}
