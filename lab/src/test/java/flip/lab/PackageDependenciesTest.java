@@ -46,27 +46,28 @@ class PackageDependenciesTest {
             script      -> config disk
             dump        ->
             kernel      -> config.address
+            helper.jobs -> kernel helper.io
             helper.io   -> kernel
             helper.net  -> kernel helper.io config.address
             helper.driver -> kernel helper.io helper.net config.address
             helper.watch -> kernel helper.io helper.net config.address
-            helper      -> kernel helper.io helper.driver helper.watch
-            driver      -> script disk api telemetry kernel helper.io helper.driver
+            helper      -> kernel helper.io helper.driver helper.watch helper.jobs
+            driver      -> script disk api telemetry kernel helper.io helper.driver helper.jobs
             plugins     -> script api telemetry
             address     -> api driver script config telemetry
             hooks       -> script plugins config api telemetry
             health      -> hooks
             telemetry   -> api config
             election    -> api config telemetry
-            runtime     -> election
+            runtime     -> election helper.jobs
             runtime     -> address api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
             control     -> metrics runtime api config config.json disk driver dump net script telemetry
             http        -> api config telemetry
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump kernel net
-            cli.doctor  -> cli.common api config config.json net script kernel
-            cli.elect   -> cli.common api config driver script
+            cli.doctor  -> cli.common api config config.json net script kernel helper.jobs
+            cli.elect   -> cli.common api config driver kernel helper.io helper.jobs
             cli.init    -> cli.common config config.json
             cli.migrate -> cli.common config config.address config.json dump
             cli.cluster -> cli.common api config config.json script

@@ -4,6 +4,7 @@ import flip.agent.helper.driver.AddressDriver;
 import flip.agent.helper.io.DriverLock;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.helper.io.Log;
+import flip.agent.helper.jobs.JobSupervisor;
 import flip.agent.helper.watch.Watch;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
@@ -63,6 +64,12 @@ public final class HelperMain {
             Log log = Log.toStandardError(kernel, "ip_watch");
             new Watch(kernel, log, new LineChannel(kernel, log, 0, 1)).run();
             return 0;
+        }
+        if (arguments.size() == 2 && arguments.get(0).equals("jobs")) {
+            return JobSupervisor.serveAgent(kernel, Path.of(arguments.get(1)));
+        }
+        if (arguments.size() == 2 && arguments.get(0).equals("elect")) {
+            return JobSupervisor.serveCandidate(kernel, arguments.get(1));
         }
         throw new IOException("usage: flip helper driver LOCK_FILE | watch | jobs LOCK_FILE");
     }

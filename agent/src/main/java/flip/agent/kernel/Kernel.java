@@ -42,6 +42,9 @@ public interface Kernel {
     /** Stands for a missing {@code struct sockaddr}. */
     byte[] NO_ADDRESS = {};
 
+    /** Stands for a missing descriptor. */
+    int CLOSED = -1;
+
     /** The two descriptors of a pipe. */
     record Pipe(int readEnd, int writeEnd) {}
 
@@ -116,7 +119,8 @@ public interface Kernel {
      * Waits until the kernel has opened the program.
      *
      * @param command the path of the program, and its arguments
-     * @param descriptors become 0, 1, 2 and so on; the program inherits no others
+     * @param descriptors become 0, 1, 2 and so on, with a gap for {@link #CLOSED}; the program
+     *     inherits no others
      */
     int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors)
             throws ErrnoException;
@@ -131,6 +135,18 @@ public interface Kernel {
      * none.
      */
     boolean kill(int pid, int signal) throws ErrnoException;
+
+    /** Sets an attribute of this process that takes one number. */
+    void prctl(int option, int value) throws ErrnoException;
+
+    /** Sets the nice value of a process with one thread. */
+    void setpriority(int pid, int nice) throws ErrnoException;
+
+    /**
+     * Gives the controlling terminal to a process group, even from the background: tcsetpgrp(3).
+     * Returns false if the terminal or the group is gone.
+     */
+    boolean setForegroundGroup(int group);
 
     /** Sets an option of a socket to a number. */
     default void setsockopt(int fd, int level, int name, int value) throws ErrnoException {

@@ -67,7 +67,15 @@ final class Libc {
 
     static native int kill(int pid, int signal);
 
-    static native int sigfillset(byte[] signals);
+    static native int prctl(int option, NativeLong value);
+
+    static native int setpriority(int which, int who, int nice);
+
+    static native int tcsetpgrp(int fd, int group);
+
+    static native int pthread_sigmask(int how, byte[] signals, byte @Nullable [] former);
+
+    static native int sigaddset(byte[] signals, int signal);
 
     static native int posix_spawn(
             int[] pid,

@@ -16,8 +16,10 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +43,9 @@ public final class NativeKernel implements Kernel {
     private static final short POLLIN = 1;
     private static final short POLLOUT = 4;
     private static final int WNOHANG = 1;
+    private static final int PRIO_PROCESS = 0;
+    private static final int SIG_SETMASK = 2;
+    private static final int SIGTTOU = 22;
     private static final short POSIX_SPAWN_SETPGROUP = 2;
     private static final short POSIX_SPAWN_SETSIGDEF = 4;
     private static final short POSIX_SPAWN_SETSIGMASK = 8;
@@ -272,13 +277,17 @@ public final class NativeKernel implements Kernel {
             checkCode("spawn", Libc.posix_spawn_file_actions_init(actions));
             try {
                 for (int target = 0; target < descriptors.size(); target++) {
+                    if (descriptors.get(target) == CLOSED) {
+                        checkCode("spawn", Libc.posix_spawn_file_actions_addclose(actions, target));
+                        continue;
+                    }
                     // A copy above all targets, so that no dup2 overwrites the source of a later
                     // one.
                     copies.add(fcntl(descriptors.get(target), F_DUPFD_CLOEXEC, descriptors.size()));
                     checkCode(
                             "spawn",
                             Libc.posix_spawn_file_actions_adddup2(
-                                    actions, copies.get(target), target));
+                                    actions, copies.get(copies.size() - 1), target));
                 }
                 closeFrom(descriptors.size(), actions);
                 int[] pid = new int[1];
@@ -302,13 +311,19 @@ public final class NativeKernel implements Kernel {
     }
 
     private static StringArray strings(List<String> texts) {
-        return new StringArray(texts.toArray(new String[0]), "UTF-8");
+        String[] bytes = new String[texts.size()];
+        for (int at = 0; at < bytes.length; at++) {
+            bytes[at] =
+                    new String(NativeStrings.encode(texts.get(at)), StandardCharsets.ISO_8859_1);
+        }
+        return new StringArray(bytes, StandardCharsets.ISO_8859_1.name());
     }
 
     private static Memory spawnAttributes() {
         Memory attributes = new Memory(OPAQUE_SIZE);
         byte[] allSignals = new byte[OPAQUE_SIZE];
-        Libc.sigfillset(allSignals);
+        // Not sigfillset: it omits the two signals of glibc, which the child would then ignore.
+        Arrays.fill(allSignals, (byte) -1);
         Libc.posix_spawnattr_init(attributes);
         Libc.posix_spawnattr_setsigdefault(attributes, allSignals);
         Libc.posix_spawnattr_setflags(
@@ -343,6 +358,32 @@ public final class NativeKernel implements Kernel {
     public boolean kill(int pid, int signal) throws ErrnoException {
         int result = Libc.kill(pid, signal);
         return !failedWith(ESRCH, result) && check("kill", result) == 0;
+    }
+
+    @Override
+    public void prctl(int option, int value) throws ErrnoException {
+        check("prctl", Libc.prctl(option, new NativeLong(value)));
+    }
+
+    @Override
+    public void setpriority(int pid, int nice) throws ErrnoException {
+        check("setpriority", Libc.setpriority(PRIO_PROCESS, pid, nice));
+    }
+
+    @Override
+    public boolean setForegroundGroup(int group) {
+        int terminal = Libc.open(Structs.cString("/dev/tty"), O_RDWR | O_CLOEXEC, 0);
+        if (terminal < 0) {
+            return false;
+        }
+        byte[] blocked = new byte[OPAQUE_SIZE];
+        byte[] former = new byte[OPAQUE_SIZE];
+        Libc.sigaddset(blocked, SIGTTOU); // It would stop a process in the background.
+        Libc.pthread_sigmask(SIG_SETMASK, blocked, former);
+        int result = Libc.tcsetpgrp(terminal, group);
+        Libc.pthread_sigmask(SIG_SETMASK, former, null);
+        close(terminal);
+        return result == 0;
     }
 
     private static boolean failedWith(int errno, int result) {

@@ -1,13 +1,14 @@
 package flip.agent.runtime;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import flip.agent.helper.jobs.JobSpec;
 import flip.systems.Run;
 import flip.systems.catalog.Supervision;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Makes the requests for the driver of jobs (scripts/lib/Flip/Jobs.pm). */
+/** Makes the requests for the driver of jobs. */
 final class JobRequests {
     /** Time for a killed job to end. Only after that does its driver count as hung. */
     private static final Duration KILL_MARGIN = Duration.ofSeconds(3);
@@ -16,17 +17,10 @@ final class JobRequests {
 
     /** The request that starts a job with this file. */
     static Run alive(Run run, Path file, Supervision job) {
-        JsonArray command = new JsonArray();
-        command.add(file.toString());
-        job.run().arguments().forEach(command::add);
-        JsonObject environment = new JsonObject();
-        run.environment().forEach(environment::addProperty);
-        JsonObject json = new JsonObject();
-        json.add("command", command);
-        json.add("environment", environment);
-        json.addProperty("restart", job.restart());
-        json.addProperty("grace", run.limit().toMillis());
-        return with(run, json.toString());
+        List<String> command = new ArrayList<>(List.of(file.toString()));
+        command.addAll(job.run().arguments());
+        return with(
+                run, new JobSpec(command, run.environment(), job.restart(), run.limit()).toJson());
     }
 
     /** The request that ends a job. */

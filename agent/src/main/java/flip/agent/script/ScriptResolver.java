@@ -56,8 +56,8 @@ public final class ScriptResolver {
     }
 
     /** Returns the program of the driver of jobs. */
-    public static Path jobDriver() {
-        return Path.of(System.getProperty("flip.home", ""), "scripts/lib/jobs.pl");
+    private static Path jobDriver() {
+        return Path.of(System.getProperty("flip.home", ""), "scripts/lib/jobs.sh");
     }
 
     /** Returns the script of the first folder that has it, even if it cannot be run from there. */

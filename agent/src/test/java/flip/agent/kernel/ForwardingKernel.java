@@ -126,4 +126,19 @@ public class ForwardingKernel implements Kernel {
     public boolean kill(int pid, int signal) throws ErrnoException {
         return delegate.kill(pid, signal);
     }
+
+    @Override
+    public void prctl(int option, int value) throws ErrnoException {
+        delegate.prctl(option, value);
+    }
+
+    @Override
+    public void setpriority(int pid, int nice) throws ErrnoException {
+        delegate.setpriority(pid, nice);
+    }
+
+    @Override
+    public boolean setForegroundGroup(int group) {
+        return delegate.setForegroundGroup(group);
+    }
 }

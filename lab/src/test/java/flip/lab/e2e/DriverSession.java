@@ -60,6 +60,17 @@ final class DriverSession implements AutoCloseable {
         return start(host, program("watch", environment), environment);
     }
 
+    /** Starts the driver of jobs on this machine, behind a wrapper. */
+    static DriverSession jobs(List<String> wrapper, Path lock, Map<String, String> environment) {
+        List<String> command = new ArrayList<>(wrapper);
+        command.addAll(
+                environment.containsKey("FAULT")
+                        ? program("jobs", environment)
+                        : List.of(Repository.root() + "/scripts/lib/jobs.sh"));
+        command.add(lock.toString());
+        return start(command, environment);
+    }
+
     /** The shipped script, or the same helper with the fault of {@link DriverFixture#withFault}. */
     private static List<String> program(String role, Map<String, String> environment) {
         if (!environment.containsKey("FAULT")) {
@@ -82,8 +93,12 @@ final class DriverSession implements AutoCloseable {
     }
 
     static DriverSession start(Host host, List<String> program, Map<String, String> environment) {
+        return start(host.namespace().inside(program), environment);
+    }
+
+    private static DriverSession start(List<String> command, Map<String, String> environment) {
         List<String> words = new ArrayList<>(Daemon.NEW_SESSION);
-        words.addAll(host.namespace().inside(program));
+        words.addAll(command);
         ProcessBuilder builder =
                 new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(environment);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code flip elect} and the Java client's example, with a real agent. */
 @Tag("e2e")
@@ -160,27 +161,31 @@ class ElectCommandTest {
         }
     }
 
-    @Test
-    void theCommandSeesWhatItWouldSeeWithoutFlip() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"a_b", "a.b"})
+    void theCommandSeesWhatItWouldSeeWithoutFlip(String variable) throws Exception {
         Files.writeString(
                 folder.resolve("describe"),
                 """
-                env | grep -Ev '^(FLIP_TOKEN|FLIP_JOB|_|SHLVL)=' | sort
+                tr '\\0' '\\n' </proc/$$/environ | cat -v | grep -Ev '^(FLIP_TOKEN|FLIP_JOB|_|SHLVL)=' | sort | cut -c-200
+                echo ${#big1} ${#big2}
                 umask; ulimit -n; pwd; printf '[%s]' "$@"
-                readlink /proc/$$/fd/[012]
+                readlink /proc/$$/fd/[01237]; ls /proc/self/fd
                 echo END
                 """);
         // Like journald's, this output is a socket.
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             start(
                             """
-                            exec >/dev/tcp/127.0.0.1/%s
+                            exec >/dev/tcp/127.0.0.1/%1$s
                             umask 002; unset LC_ALL; export version=$'it\\'s\\n\\303\\251' FLIP_OWN=1
                             ulimit -Sn 1000; export JAVA_TOOL_OPTIONS=-XX:+UseG1GC
                             set -- sh describe '' "$version" -- --help '"${x}"'
-                            "$@"; exec flip elect %s -- "$@"
+                            export latin=$'\\351' big{1,2}=$(printf %%0100000d 0)
+                            exec 3</etc/passwd 7>/dev/null 12</dev/zero
+                            env %3$s=1 "$@"; exec env %3$s=1 flip elect %2$s -- "$@"
                             """
-                                    .formatted(server.getLocalPort(), path))
+                                    .formatted(server.getLocalPort(), path, variable))
                     .expectExit(0);
 
             try (Socket socket = server.accept()) {
@@ -192,11 +197,12 @@ class ElectCommandTest {
         }
     }
 
-    @Test
-    void theCommandReadsTheTerminalAndGetsCtrlC() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"3, 130", "28, 131"})
+    void theCommandReadsTheTerminalAndGetsItsSignals(int key, int exitCode) throws Exception {
         Files.writeString(
                 folder.resolve("ask"),
-                "test -t 0 && test -t 1 && read line && echo \"read $line\" && exec sleep 600");
+                "ulimit -c 0; test -t 0 && test -t 1 && read line </dev/tty && echo \"read $line\" && exec sleep 600");
         Program terminal =
                 start(
                         "SHELL=/bin/sh exec script -qec 'exec flip elect "
@@ -206,9 +212,41 @@ class ElectCommandTest {
 
         terminal.type("hello\n");
         terminal.awaitLine("read hello");
-        terminal.type("\003");
+        terminal.type(Character.toString(key));
 
-        terminal.expectExit(130);
+        terminal.expectExit(exitCode);
+    }
+
+    @Test
+    void aScriptGetsItsTerminalBack() throws Exception {
+        Files.writeString(
+                folder.resolve("twice"),
+                "flip elect " + path + " -- sh -c 'read a; echo inner $a'; read b; echo outer $b");
+        Program terminal = start("SHELL=/bin/sh exec script -qec 'sh twice' /dev/null");
+
+        terminal.type("one\ntwo\n");
+
+        terminal.awaitLine("inner one");
+        terminal.awaitLine("outer two");
+    }
+
+    @Test
+    void ctrlZReturnsToTheShellAndGivesUpTheLead() throws Exception {
+        Files.writeString(
+                folder.resolve("suspend"),
+                "set -m; flip elect "
+                        + path
+                        + " --ttl 2s -- sh -c 'read a; echo pids $$; exec sleep 600'; echo stopped $?; read b; fg");
+        Program terminal = start("SHELL=/bin/sh exec script -qec 'exec bash suspend' /dev/null");
+        terminal.type("\n");
+        CompletableFuture<List<String>> survivors = survivorsAtSuccession(terminal);
+
+        terminal.type("\032");
+
+        terminal.awaitLine("stopped 148");
+        assertThat(survivors.get()).isEmpty();
+        terminal.type("\n");
+        terminal.expectExit(75);
     }
 
     @Test
@@ -249,7 +287,14 @@ class ElectCommandTest {
             throws IOException, InterruptedException {
         List<String> pids = List.of(leader.awaitLine("pids ").split(" ", -1));
         Supplier<List<String>> running =
-                () -> pids.stream().filter(pid -> Files.exists(Path.of("/proc", pid))).toList();
+                () ->
+                        pids.stream()
+                                .filter(
+                                        pid ->
+                                                ProcessHandle.of(Long.parseLong(pid))
+                                                        .filter(JobDriverTest::isRunning)
+                                                        .isPresent())
+                                .toList();
         CompletableFuture<List<String>> survivors = new CompletableFuture<>();
         CountDownLatch joined = new CountDownLatch(1);
         ElectionListener listener =

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,22 +22,27 @@ class JobTest {
     /** Writes "VERDICT TOKEN SERVER PID ALONE". Nothing but KILL ends it. */
     private static final String WRITER =
             """
-        #!/usr/bin/perl
-        use Fcntl ':flock';
-        $SIG{TERM} = 'IGNORE';
-        open my $only, '>', "$0.only";
-        my $alone = flock($only, LOCK_EX | LOCK_NB) ? 'alone' : 'second';
-        while (1) {
-            open my $file, '+>>', "$0.out";
-            flock $file, LOCK_EX;
-            seek $file, 0, 0;
-            my ($last) = reverse map { /^accepted (\\d+)/ } <$file>;
-            my $verdict = $ENV{FLIP_EPOCH} >= $last ? 'accepted' : 'refused';
-            print $file "$verdict $ENV{FLIP_EPOCH} $ENV{FLIP_SERVER} $$ $alone\\n";
-            close $file;
-            select undef, undef, undef, 0.005;
-        }
+        #!/bin/bash
+        trap '' TERM
+        exec 3>"$0.only" 5<> <(:)
+        flock -n 3 && alone=alone || alone=second
+        while :; do
+            {
+                flock -n 4 || continue
+                read -r last <>"$0.last"
+                verdict=refused
+                ((FLIP_EPOCH < last)) || { verdict=accepted; echo "$FLIP_EPOCH" 1<>"$0.last"; }
+                echo "$verdict $FLIP_EPOCH $FLIP_SERVER $$ $alone" >&4
+            } 4>>"$0.out"
+            read -rt 0.005 -u 5
+        done
         """;
+
+    /**
+     * Waits until the job has stopped, and its children have ended. One might take the lock for it.
+     */
+    private static final String AWAIT_IDLE =
+            "while ps -o state= -p JOB --ppid JOB | grep -qv '[TZ]'; do sleep 0.01; done";
 
     @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
 
@@ -106,7 +112,6 @@ class JobTest {
         ProcessHandle driver =
                 ProcessHandle.of(awaitWriter("flip1", first))
                         .flatMap(ProcessHandle::parent)
-                        .flatMap(ProcessHandle::parent)
                         .orElseThrow();
         failsOverAndBack(
                 () -> {
@@ -161,9 +166,23 @@ class JobTest {
 
     private void pauseAndWakeTheJobFirst(Host owner) throws IOException {
         int job = awaitWriter("flip1", 0);
-        List<Integer> all = owner.namespace().processes();
+        List<Integer> all = new ArrayList<>(owner.namespace().processes());
+        // Not the job's short-lived children. The job could not wake without them.
+        all.removeIf(
+                pid ->
+                        ProcessHandle.of(pid)
+                                .flatMap(ProcessHandle::parent)
+                                .filter(it -> it.pid() != job)
+                                .isEmpty());
         // Under the lock: a job that was paused with it would block its successor.
-        Command.run("flock", out().toString(), "-c", "kill -STOP " + Joiner.on(' ').join(all));
+        Command.run(
+                "flock",
+                out().toString(),
+                "-c",
+                "kill -STOP "
+                        + Joiner.on(' ').join(all)
+                        + "; "
+                        + AWAIT_IDLE.replace("JOB", "" + job));
         awaitWriter("flip", 0);
         Netns.signal(job, Daemon.CONTINUE);
         await().atMost(ClusterExtension.TIMEOUT)

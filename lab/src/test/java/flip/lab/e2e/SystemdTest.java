@@ -22,6 +22,13 @@ class SystemdTest {
                "scripted": {"alive": "%s", "down": "ip_down", "data": ["%s"]}}}}
             """;
 
+    private static final String JOB_FILE =
+            """
+            {"id": "web1", "key": "%s", "mature": 0, "data_dir": "/var/lib/flip",
+             "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["job"]}},
+             "cluster": {"system": {"job": {"run": ["/bin/sh", "-c", "(setsid env -i sleep 601 &); sleep 600"]}}}}
+            """;
+
     /** Tries what the sandbox forbids, and notes what worked. */
     private static final String OWN_SCRIPT =
             """
@@ -140,6 +147,25 @@ class SystemdTest {
 
         host.run("systemctl stop flip");
         assertThat(host.run(member + "ls -A /run/flip-elect")).isEmpty();
+    }
+
+    @Test
+    void aJobHasACgroupThatGoesWithItsDriverAndComesBackAfterARestart() {
+        String cgroups = "/sys/fs/cgroup/system.slice/flip.service/flip-job-*";
+        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
+        host.write("/etc/flip/flip.json", JOB_FILE.formatted(key));
+        host.run("systemctl start flip");
+        host.awaitSuccess("grep -x \"$(pgrep -fx 'sleep 601')\" " + cgroups + "/cgroup.procs");
+        assertThat(doctor()).contains("each job gets a cgroup");
+        String first = host.run("echo " + cgroups);
+
+        host.run("kill -KILL $(pgrep -P " + AGENT + " -f 'HelperMain jobs')");
+        host.awaitSuccess("test ! -e " + first);
+        host.run("systemctl restart flip");
+
+        host.awaitSuccess("grep -x \"$(pgrep -fx 'sleep 601')\" " + cgroups + "/cgroup.procs");
+        assertThat(host.run("pgrep -cfx 'sleep 601'")).isEqualTo("1");
+        assertThat(host.run("cat /run/flip.log")).doesNotContainPattern(SandboxTest.REFUSAL);
     }
 
     private void configure(int version, String dataDir, String alive, String address) {

@@ -23,9 +23,12 @@ import java.util.concurrent.Future;
 
 /** Waits until it leads a path, and then runs one command under the permit. */
 final class Candidate implements ElectionListener {
+    /** These are passed on. The numbers are those of asm-generic/signal.h. */
+    private static final Map<String, Integer> SIGNALS =
+            Map.of("HUP", 1, "INT", 2, "USR1", 10, "USR2", 12, "TERM", 15, "WINCH", 28);
+
     /** These end the wait, with the exit code of a shell. */
-    private static final Map<String, Integer> STOP_SIGNALS =
-            Map.of("HUP", 129, "INT", 130, "TERM", 143);
+    private static final Set<String> STOP_SIGNALS = Set.of("HUP", "INT", "TERM");
 
     /** A terminal sends these to the whole process group. */
     private static final Set<String> GROUP_SIGNALS = Set.of("INT", "WINCH");
@@ -51,10 +54,9 @@ final class Candidate implements ElectionListener {
     /** Returns the exit code of the command. */
     int run(ElectionOptions options, List<String> command) throws CliException {
         try {
-            JobDriver driver = JobDriver.start();
-            for (String name : List.of("HUP", "INT", "TERM", "USR1", "USR2", "WINCH")) {
-                Signals.on(name, () -> onSignal(name, driver));
-            }
+            JobDriver driver = JobDriver.start(line -> ElectCommand.report(err, line));
+            SIGNALS.forEach(
+                    (name, number) -> Signals.on(name, () -> onSignal(name, number, driver)));
             Election joined = Election.join(path, options, this);
             election.complete(joined);
             OptionalLong won = token.join();
@@ -115,14 +117,13 @@ final class Candidate implements ElectionListener {
         ElectCommand.report(err, "waiting: " + reason);
     }
 
-    private void onSignal(String name, JobDriver driver) {
-        Integer code = STOP_SIGNALS.get(name);
-        if (code != null) {
-            stopCode = code;
+    private void onSignal(String name, int number, JobDriver driver) {
+        if (STOP_SIGNALS.contains(name)) {
+            stopCode = 128 + number;
             token.complete(OptionalLong.empty());
         }
         if (token.getNow(OptionalLong.empty()).isPresent()) {
-            driver.signal(name, GROUP_SIGNALS.contains(name));
+            driver.signal(number, GROUP_SIGNALS.contains(name));
         }
     }
 }

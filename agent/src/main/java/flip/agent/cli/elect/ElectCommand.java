@@ -3,6 +3,7 @@ package flip.agent.cli.elect;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.Durations;
+import flip.agent.helper.jobs.Cgroup;
 import flip.client.ElectionOptions;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -26,8 +27,8 @@ import picocli.CommandLine.Spec;
         },
         description = {
             "Runs a command on one server at a time.",
-            "It waits until it leads PATH, and runs COMMAND with the fencing token in FLIP_TOKEN. If it loses the lead, COMMAND and all its descendants get TERM, and KILL 0.1 s later. That also happens if flip elect is killed or paused. Only root can stop processes of another user.",
-            "COMMAND gets your standard streams, but no other open files, and cannot open /dev/tty. HUP, INT, TERM, USR1, USR2 and WINCH are passed on. Processes that it leaves behind get TERM, and KILL 5 s later. Then the next candidate leads.",
+            "It waits until it leads PATH, and runs COMMAND with the fencing token in FLIP_TOKEN. If it loses the lead, COMMAND and all its descendants get TERM, and KILL 0.1 s later. That also happens if flip elect is killed or paused. Stopping processes of another user needs root, or a delegated cgroup.",
+            "COMMAND gets your environment, open files and terminal. HUP, INT, TERM, USR1, USR2 and WINCH are passed on. Processes that it leaves behind get TERM, and KILL 5 s later. Then the next candidate leads.",
             "You must be in the group flip-elect. FLIP_ELECT_SOCKET names another socket than /run/flip-elect/socket."
         },
         exitCodeList = {
@@ -43,7 +44,7 @@ import picocli.CommandLine.Spec;
             "  flip elect /db --watch"
         })
 public final class ElectCommand implements Callable<Integer> {
-    /** Programs that run a command as another user. Only root could kill that. */
+    /** Programs that run a command as another user. Only root or a cgroup could kill that. */
     private static final Pattern CHANGES_USER = Pattern.compile("(.*/)?(sudo|su|doas|pkexec)");
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -118,7 +119,8 @@ public final class ElectCommand implements Callable<Integer> {
         } else if (command.isEmpty()
                 || !words.subList(words.indexOf("--") + 1, words.size()).equals(command)) {
             throw usage("write `flip elect PATH -- COMMAND`, or `flip elect PATH --watch`");
-        } else if (!isKillable(command.get(0), System.getProperty("user.name"))) {
+        } else if (!isKillable(command.get(0), System.getProperty("user.name"))
+                && Cgroup.delegated().filter(Cgroup::killsAnyUser).isEmpty()) {
             throw usage(
                     "a command under "
                             + command.get(0)

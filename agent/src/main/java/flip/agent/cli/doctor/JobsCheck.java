@@ -1,0 +1,32 @@
+package flip.agent.cli.doctor;
+
+import flip.agent.api.StatusReport;
+import flip.agent.helper.jobs.Cgroup;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tells whether jobs get cgroups. Without a running agent, it answers for one that is started like
+ * this command.
+ */
+final class JobsCheck {
+    private JobsCheck() {}
+
+    static List<Finding> findings(List<SystemSpec> systems, Optional<StatusReport> agent) {
+        if (systems.stream()
+                .noneMatch(it -> it.resourceAgent().name(Verb.ALIVE).equals(ResourceAgent.JOBS))) {
+            return List.of();
+        }
+        long pid = agent.isPresent() ? agent.get().agent().pid() : ProcessHandle.current().pid();
+        return List.of(
+                Cgroup.isDelegatedTo(pid)
+                        ? Finding.ok("jobs", "each job gets a cgroup")
+                        : Finding.warn(
+                                "jobs",
+                                "each job gets only a process group, so a detached child may be missed",
+                                "use the unit that `bin/install` brings, or let the agent write to its cgroup (version 2)"));
+    }
+}
