@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.cli.demo.DemoNetwork.Connection;
 import flip.agent.net.FreePort;
 import flip.agent.os.Threads;
 import java.io.IOException;
@@ -141,8 +140,8 @@ final class DatagramRelay implements DemoNetwork {
     }
 
     @Override
-    public Connection dial(Process host, int port) throws IOException {
-        return Connection.of(new Socket(InetAddresses.forString(AGENTS), port));
+    public Socket dial(Process host, int port) throws IOException {
+        return new Socket(InetAddresses.forString(AGENTS), port);
     }
 
     @Override

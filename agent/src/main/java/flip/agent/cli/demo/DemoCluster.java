@@ -9,6 +9,7 @@ import flip.agent.config.SharedSecrets;
 import flip.agent.dump.PrivateFile;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -183,7 +184,7 @@ final class DemoCluster implements AutoCloseable {
         }
     }
 
-    private DemoNetwork.Connection dial(int server) throws IOException {
+    private Socket dial(int server) throws IOException {
         Process host = hosts.get(server);
         if (host == null) {
             throw new IOException(DemoConfig.SERVERS.get(server) + " has no power");

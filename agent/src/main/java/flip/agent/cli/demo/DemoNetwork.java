@@ -2,28 +2,13 @@ package flip.agent.cli.demo;
 
 import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
-import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 
 /** Network between the demo's servers, real or simulated. Servers count from 0. */
 interface DemoNetwork extends AutoCloseable {
-    /**
-     * Both directions of a TCP connection.
-     *
-     * @param handle closes it
-     */
-    record Connection(InputStream in, OutputStream out, Closeable handle) {
-        static Connection of(Socket socket) throws IOException {
-            socket.setTcpNoDelay(true);
-            return new Connection(socket.getInputStream(), socket.getOutputStream(), socket);
-        }
-    }
-
     /** Words for people: how real the addresses and cables are. */
     String description();
 
@@ -44,7 +29,7 @@ interface DemoNetwork extends AutoCloseable {
     List<String> held(Process host, Optional<StatusReport> report);
 
     /** Connects to a port on the loopback of a host, even if its cable is pulled. */
-    Connection dial(Process host, int port) throws IOException;
+    Socket dial(Process host, int port) throws IOException;
 
     @Override
     void close();

@@ -1,7 +1,6 @@
 package flip.agent.cli.demo;
 
 import com.google.common.net.InetAddresses;
-import flip.agent.cli.demo.DemoNetwork.Connection;
 import flip.agent.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,11 +21,9 @@ final class PageRelay implements AutoCloseable {
     /** Each connection takes two threads, and perhaps a process. A browser opens six. */
     private static final int MAX_CONNECTIONS = 32;
 
-    private static final int BUFFER_BYTES = 8192;
-
     /** Opens connections to the HTTP port of a server. */
     interface Dialer {
-        Connection dial(int server) throws IOException;
+        Socket dial(int server) throws IOException;
     }
 
     private final Dialer dialer;
@@ -112,10 +109,11 @@ final class PageRelay implements AutoCloseable {
 
     private void forward(Socket browser) {
         try {
-            Connection client = Connection.of(browser);
-            Connection agent = dialer.dial(target);
-            Threads.POOL.execute(() -> copy(client, agent));
-            copy(agent, client);
+            browser.setTcpNoDelay(true);
+            Socket agent = dialer.dial(target);
+            agent.setTcpNoDelay(true);
+            Threads.POOL.execute(() -> copy(browser, agent));
+            copy(agent, browser);
         } catch (IOException e) {
             close(browser); // No agent runs. The page says so, and tries again.
         } finally {
@@ -124,17 +122,13 @@ final class PageRelay implements AutoCloseable {
     }
 
     /** Copies until one side ends. Closing the receiver ends the other direction, too. */
-    private static void copy(Connection from, Connection to) {
-        byte[] buffer = new byte[BUFFER_BYTES];
+    private static void copy(Socket from, Socket to) {
         try {
-            for (int length = from.in().read(buffer); length > 0; length = from.in().read(buffer)) {
-                to.out().write(buffer, 0, length);
-                to.out().flush();
-            }
+            from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException e) {
-            close(from.handle()); // A tab was closed, or a server has lost its power.
+            close(from); // A tab was closed, or a server has lost its power.
         } finally {
-            close(to.handle());
+            close(to);
         }
     }
 }

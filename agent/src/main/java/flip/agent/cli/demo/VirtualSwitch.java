@@ -5,7 +5,6 @@ import com.google.common.util.concurrent.Futures;
 import com.google.gson.JsonObject;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CliException;
-import flip.agent.cli.demo.DemoNetwork.Connection;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import flip.agent.os.ProcessLauncher;
@@ -15,6 +14,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
@@ -99,7 +99,7 @@ final class VirtualSwitch implements DemoNetwork {
     }
 
     @Override
-    public Connection dial(Process host, int port) throws IOException {
+    public Socket dial(Process host, int port) throws IOException {
         Kernel kernel = NativeKernel.load();
         // A socket stays in the namespace of the thread that opened it.
         FutureTask<Socket> dialed =
@@ -109,7 +109,7 @@ final class VirtualSwitch implements DemoNetwork {
                             return new Socket(InetAddresses.forString("127.0.0.1"), port);
                         });
         Threads.create("flip-demo-dial", dialed).start();
-        return Connection.of(Futures.getChecked(dialed, IOException.class));
+        return Objects.requireNonNull(Futures.getChecked(dialed, IOException.class));
     }
 
     @Override
