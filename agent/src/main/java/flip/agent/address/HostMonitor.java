@@ -453,6 +453,8 @@ public final class HostMonitor implements AutoCloseable {
                     && spec.resourceAgent() instanceof ResourceAgent.Driver
                     && spec.servers().contains(self)
                     && !state.isReady()
+                    // On a busy host, a JVM needs more than two looks to start.
+                    && !state.startingNormally()
                     && !state.problem().isEmpty()) {
                 missing.put(
                         spec.name(),

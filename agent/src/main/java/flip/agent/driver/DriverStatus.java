@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param capabilities the words of its hello
  * @param hasLastWill whether the driver has confirmed a last will
  * @param problem why it is not ready; empty when it is
+ * @param startingNormally whether a process is starting, and nothing has gone wrong with that
  */
 public record DriverStatus(
         Supervisor.Phase phase,
@@ -19,7 +20,8 @@ public record DriverStatus(
         long pid,
         String capabilities,
         boolean hasLastWill,
-        String problem) {
+        String problem,
+        boolean startingNormally) {
     /** Returns whether the driver takes requests. */
     public boolean isReady() {
         return phase == Supervisor.Phase.READY;

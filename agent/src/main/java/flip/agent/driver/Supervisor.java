@@ -81,7 +81,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     private boolean closed;
 
-    /** Whether the last process was never ready, and no other has said hello since. */
+    /** Whether the last process was never ready, and no other has been since. */
     private boolean startFailed;
 
     /** Whether the process was killed because the next one is needed at once. */
@@ -167,7 +167,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
                 process.map(DriverProcess::pid).orElse(0L),
                 words,
                 will,
-                trouble);
+                trouble,
+                (phase == Phase.STARTING || phase == Phase.GREETED) && !startFailed && waits <= 1);
     }
 
     /** Does everything that is due, and sets the timer for the rest. */
@@ -230,6 +231,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             replace(replace.fault(), replace.atOnce());
         } else {
             phase = Phase.READY;
+            startFailed = false;
             trouble = "";
             readyNanos = Optional.of(now);
         }
@@ -332,7 +334,9 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             return;
         }
         phase = Phase.STARTING;
-        trouble = name + " has not said hello";
+        if (!startFailed) { // Otherwise the status keeps the cause.
+            trouble = name + " has not said hello";
+        }
         waits = 0;
         helloNanos = System.nanoTime() + helloTimeout.toNanos();
         step();
@@ -399,7 +403,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         words = DriverMessage.shown(said.words());
         output.greeted(from.pid(), words);
         phase = Phase.GREETED;
-        startFailed = false;
+
         changedNanos = Optional.of(now);
         program.onProcess(from);
         program.onHello(said.words(), now);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -81,13 +82,41 @@ class HostMonitorTest {
                 Map.of(
                         "own",
                         new DriverStatus(
-                                Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, "no hello"));
+                                Supervisor.Phase.GONE,
+                                Duration.ZERO,
+                                0,
+                                "",
+                                false,
+                                "no hello",
+                                false));
         ClusterSpec withDriver = clusterSpec("own", "10.0.0.2", "");
         ClusterSpec withScripts =
                 catalogWith("\"alive\": \"own\", \"down\": \"own\"", "10.0.0.2", "");
 
         assertThat(HostMonitor.missingDrivers(withDriver, A, failed)).containsOnlyKeys("ip");
         assertThat(HostMonitor.missingDrivers(withScripts, A, failed)).isEmpty();
+    }
+
+    @Test
+    void aDriverIsMissingOnlyAfterItsStartHasFailed() throws IOException {
+        Path script = Files.writeString(folder.resolve("own"), "#!/bin/sh\nread -r never\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        ClusterSpec spec = clusterSpec("own", "10.0.0.2", "");
+        try (DriverRegistry drivers =
+                new DriverRegistry(new ScriptResolver(List.of(folder)), folder)) {
+            drivers.use(Set.of("own"), Duration.ofMinutes(1));
+            Callable<DriverStatus> status = () -> drivers.reports().values().iterator().next();
+            DriverStatus first = await().until(status, it -> it.pid() != 0);
+
+            ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
+            DriverStatus second =
+                    await().until(status, it -> it.pid() != 0 && it.pid() != first.pid());
+
+            assertThat(HostMonitor.missingDrivers(spec, A, Map.of("own", first))).isEmpty();
+            assertThat(HostMonitor.missingDrivers(spec, A, Map.of("own", second)))
+                    .containsOnlyKeys("ip");
+            assertThat(second.problem()).contains("exit code 137");
+        }
     }
 
     /** Each would take the addresses of the other one for misplaced. */

@@ -88,7 +88,8 @@ class DriverRegistryTest {
     void itsStateIsWhatAnOperatorWantsToKnow() throws IOException {
         assertThat(state())
                 .isEqualTo(
-                        new DriverStatus(Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, ""));
+                        new DriverStatus(
+                                Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, "", false));
         fake.alive("ip", "1");
 
         DriverStatus ready = state();

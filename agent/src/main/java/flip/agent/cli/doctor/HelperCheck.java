@@ -48,15 +48,15 @@ final class HelperCheck {
                             : "use a kernel and a sandbox that allow AF_PACKET");
         }
         Matcher version = RELEASE.matcher(release);
-        // 4.10 brought the fib expression of nftables.
+
         if (needed
                 && version.lookingAt()
                 && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2))
-                        < 4_010) {
+                        < 5_016) {
             return Finding.warn(
                     NAME,
                     "Linux " + release + " may be too old for kernel leases",
-                    "use Linux 4.10 or later");
+                    "use Linux 5.16 or later");
         }
         return Finding.ok(NAME, "can run here");
     }

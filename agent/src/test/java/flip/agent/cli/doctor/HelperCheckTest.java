@@ -37,7 +37,7 @@ class HelperCheckTest {
     void anOldKernelIsNamed() throws IOException {
         assertThat(HelperCheck.forAddresses(kernel(true), "4.9.0-19", true).found())
                 .contains("4.9.0-19", "too old");
-        assertThat(HelperCheck.forAddresses(kernel(true), "4.10.0", true).level())
+        assertThat(HelperCheck.forAddresses(kernel(true), "5.16.0", true).level())
                 .isEqualTo(Level.OK);
     }
 }
