@@ -42,19 +42,33 @@ public final class SocketDestroyer implements AutoCloseable {
 
     /** Queues a connection. It is reset when {@link #close} returns, or earlier. */
     public void destroy(SockDiag.Connection connection) throws IOException {
-        if (child == null) {
-            child = start();
-        }
+        Child running = child();
         count++;
         batch.add(connection.destroyRequest());
         if (batch.size() == BATCH_SIZE) {
-            flush(child);
+            flush(running);
         }
     }
 
     /** Returns how many connections were queued. */
     public int count() {
         return count;
+    }
+
+    /**
+     * Runs a child without work. That checks the program, and brings it from the disk into memory.
+     */
+    public static void rehearse(Kernel kernel) throws IOException {
+        try (SocketDestroyer destroyer = new SocketDestroyer(kernel)) {
+            destroyer.flush(destroyer.child());
+        }
+    }
+
+    private Child child() throws IOException {
+        if (child == null) {
+            child = start();
+        }
+        return child;
     }
 
     private Child start() throws IOException {

@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.io.Closer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
@@ -80,16 +82,8 @@ class DriverNeighboursTest {
     @ParameterizedTest
     @ValueSource(strings = {"192.168.0.1", "fd00:90::1"})
     @Timeout(60)
-    void aClientIsResetWhenTheAgentDiesOnABusyHost(String address) throws IOException {
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my $of = \\&Flip::Connections::of;",
-                                "*Flip::Connections::of = sub {",
-                                "    select undef, undef, undef, 0.02;",
-                                "    return $of->(@_);",
-                                "};"));
-        assertThat(driver.next()).startsWith("hello ");
+    void aClientIsResetWhenTheAgentDies(String address) throws IOException {
+        DriverSession driver = fixture.driver();
         assertThat(driver.ask("alive ip %s %s".formatted(address, ON_ETH0))).isEqualTo("ok");
         InetSocketAddress at = new InetSocketAddress(address, PORT);
         // On all addresses of both families, so that one of IPv4 is an IPv4 address written as
@@ -126,12 +120,7 @@ class DriverNeighboursTest {
             throws IOException {
         String address = "fd00:90::1";
         Netns host = fixture.host().namespace();
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "my $all = \\&Flip::Connections::reset_all;",
-                                "*Flip::Connections::reset_all = sub { $all->(shift, 0, @_[1 .. $#_]) };"));
-        assertThat(driver.next()).startsWith("hello ");
+        DriverSession driver = driverWith("no-time");
         long unused = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip %s %s".formatted(address, GUARDED))).isEqualTo("ok");
         Supplier<String> open = () -> host.run("ss", "-Htn", "state", "established").strip();
@@ -163,36 +152,33 @@ class DriverNeighboursTest {
     }
 
     /** A reset waits for the lock of the socket, and any user can hold that. */
-    @Test
-    void aResetThatHangsKeepsNeitherTheAddressNorTheLock() {
-        assertReleasesWith(
-                """
-                *Flip::Connections::reset_all = sub {
-                    exit if fork; # Like a process in the kernel, this outlives KILL.
-                    select undef, undef, undef, 0.1 while -d '%s';
-                };"""
-                        .formatted(folder));
+    @ParameterizedTest
+    @ValueSource(strings = {"hung-child", "no-process"})
+    void aResetThatHangsOrCannotStartKeepsNeitherTheAddressNorTheLock(String fault)
+            throws IOException {
+        DriverSession driver = driverWith(fault);
+        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+        Netns host = fixture.host().namespace();
+        try (Closer sockets = Closer.create()) {
+            sockets.register(host.call(() -> new ServerSocket(PORT)));
+            sockets.register(client().call(() -> new Socket("192.168.0.1", PORT)));
 
-        assertThat(log()).content().contains("connections were not reset in time");
+            assertThat(driver.ask("down ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
+            driver.hangUp();
+
+            assertThat(driver.exitCode()).isZero();
+            assertThat(host.run("ss", "-Htn"))
+                    .as("the connection that was not reset")
+                    .contains(":" + PORT);
+        }
+        assertThat(fixture.addresses()).isEmpty();
         assertThat(fixture.start(Map.of()).next()).startsWith("hello ");
-    }
-
-    @Test
-    void aDriverThatCannotForkReleasesTheAddressAndSaysThatItResetNothing() {
-        assertReleasesWith("BEGIN { *CORE::GLOBAL::fork = sub () { $! = 11; undef } }");
-
-        assertThat(log()).content().contains("connections were not reset, so");
     }
 
     /** Each release waits for the kernel. Twelve in a row took longer than a guard of 60 ms. */
     @Test
     void systemsWhoseLeasesEndTogetherAreReleasedTogether() {
-        DriverSession driver =
-                fixture.start(
-                        fixture.changed(
-                                "open STDERR, '>', '%s';".formatted(log()),
-                                "*Flip::Connections::reset_in_child = sub { print STDERR \"$#_\\n\" };"));
-        assertThat(driver.next()).startsWith("hello ");
+        DriverSession driver = driverWith("record");
         long ends = 0;
         for (int each = 1; each <= 3; each++) {
             ends = driver.renew("s" + each, Duration.ofSeconds(3));
@@ -207,21 +193,14 @@ class DriverNeighboursTest {
 
         assertThat(List.of(driver.next(), driver.next(), driver.next()))
                 .containsExactly("released s1", "released s2", "released s3");
-        assertThat(log()).hasContent("3");
+        assertThat(folder.resolve("removals")).hasContent("3");
     }
 
-    /** Has a driver with that change in its code acquire an address, release it, and end. */
-    private void assertReleasesWith(String change) {
+    private DriverSession driverWith(String fault) {
         DriverSession driver =
-                fixture.start(fixture.changed("open STDERR, '>', '%s';".formatted(log()), change));
+                fixture.start(fixture.withFault("helper.driver.ReleaseFaults", fault));
         assertThat(driver.next()).startsWith("hello ");
-        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-
-        assertThat(driver.ask("down ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-        driver.hangUp();
-
-        assertThat(driver.exitCode()).isZero();
-        assertThat(fixture.host().namespace().ip("address")).doesNotContain("192.168.0.1/");
+        return driver;
     }
 
     @Test
@@ -241,10 +220,6 @@ class DriverNeighboursTest {
         assertThat(driver.next()).isEqualTo("lost ip fd00:90::1");
         assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(host.ip("addr")).doesNotContain("dadfailed");
-    }
-
-    private Path log() {
-        return folder.resolve("errors.log");
     }
 
     @Test

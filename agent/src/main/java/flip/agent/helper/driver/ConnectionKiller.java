@@ -41,7 +41,7 @@ public final class ConnectionKiller implements AutoCloseable {
     private static final Duration RESET_BUDGET = Duration.ofMillis(10);
 
     /** So many connections are reset even on a host that is too busy for the budget. */
-    static final int MIN_RESETS = 100;
+    private static final int MIN_RESETS = 100;
 
     /** The agent kills a driver 2 s after it has closed its input. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -84,14 +84,18 @@ public final class ConnectionKiller implements AutoCloseable {
     }
 
     /**
-     * Starts a worker, and has the kernel load its modules, so that the first release waits for
-     * neither.
+     * Starts a worker, and loads modules and programs, so that the first release waits for none of
+     * them.
      */
     public void prepare() {
-        // No connection has the address 0.0.0.0.
         run(
                 "connections cannot be reset on this host",
-                () -> destroy(List.of(InetAddress.getByAddress(new byte[4])), Moment.NEVER));
+                () -> {
+                    // No connection has the address 0.0.0.0.
+                    destroy(List.of(InetAddress.getByAddress(new byte[4])), Moment.NEVER);
+                    SocketDestroyer.rehearse(kernel);
+                    return true;
+                });
     }
 
     /**
