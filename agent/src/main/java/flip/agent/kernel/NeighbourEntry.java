@@ -14,11 +14,14 @@ import java.util.Set;
  * @param mac the neighbour's hardware address, such as 02:00:00:00:00:01
  */
 public record NeighbourEntry(AddressKey key, String mac) {
+    private static final int RTM_DELNEIGH = 29;
     private static final int RTM_GETNEIGH = 30;
     private static final int NDMSG_SIZE = 12;
     private static final int NDA_DST = 1;
     private static final int NDA_LLADDR = 2;
     private static final int NUD_NOARP = 0x40;
+    private static final int NUD_PERMANENT = 0x80;
+    private static final int NTF_EXT_LEARNED = 0x10;
     private static final int ETH_ALEN = 6;
 
     /** Lists the neighbours with a known MAC on these interfaces, up to a limit. */
@@ -36,6 +39,40 @@ public record NeighbourEntry(AddressKey key, String mac) {
                             return entries.size() < limit;
                         });
         return entries;
+    }
+
+    /**
+     * Deletes the MACs that the kernel has learned for addresses. Entries of an operator or a
+     * routing daemon stay.
+     */
+    public static void deleteLearned(Rtnetlink rtnetlink, Set<InetAddress> addresses)
+            throws IOException {
+        List<NetlinkMessage> deletions = new ArrayList<>();
+        rtnetlink
+                .socket()
+                .dump(
+                        NetlinkMessage.builder(RTM_GETNEIGH, 0).zeros(NDMSG_SIZE).build(),
+                        message -> {
+                            Optional<InetAddress> address =
+                                    decode(message)
+                                            .map(it -> it.key.address())
+                                            .filter(addresses::contains);
+                            if (address.isPresent()
+                                    && (message.u16(8) & NUD_PERMANENT) == 0
+                                    && (message.u8(10) & NTF_EXT_LEARNED) == 0) {
+                                deletions.add(
+                                        NetlinkMessage.builder(RTM_DELNEIGH, 0)
+                                                .bytes(message.bytes(0, NDMSG_SIZE))
+                                                .attribute(NDA_DST, address.get().getAddress())
+                                                .build());
+                            }
+                            return true;
+                        });
+        for (int errno : rtnetlink.socket().request(deletions)) {
+            if (errno != 0 && errno != ErrnoException.ENOENT && errno != ErrnoException.ENODEV) {
+                throw new ErrnoException("the kernel keeps a neighbour", errno);
+            }
+        }
     }
 
     private static Optional<NeighbourEntry> decode(NetlinkMessage message) throws IOException {

@@ -191,15 +191,9 @@ public final class Holdings implements AutoCloseable {
         batch.keySet().removeAll(failures.keySet());
         acquired.addAll(batch.values());
         lost.removeAll(batch.keySet());
-        Set<AddressKey> failedAtOnce = new HashSet<>();
-        for (AddressKey key : fresh) {
-            if (batch.containsKey(key)) {
-                arrived.add(key.address());
-            } else {
-                failedAtOnce.add(key);
-            }
-        }
-        forgetAbsent(failedAtOnce);
+        arrived.addAll(addressesOf(batch.keySet()));
+        fresh.removeAll(batch.keySet());
+        forgetAbsent(fresh);
         admitted.forEach(
                 (at, address) -> replies[at] = failures.getOrDefault(address.key(), Reply.OK));
         return List.of(replies);

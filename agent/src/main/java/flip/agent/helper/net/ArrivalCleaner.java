@@ -4,6 +4,7 @@ import flip.agent.helper.io.Log;
 import flip.agent.kernel.Conntrack;
 import flip.agent.kernel.InterfaceAddress;
 import flip.agent.kernel.Kernel;
+import flip.agent.kernel.NeighbourEntry;
 import flip.agent.kernel.Rtnetlink;
 import flip.agent.kernel.SockDiag;
 import flip.agent.os.Threads;
@@ -22,6 +23,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A UDP flow that began then has missed the NAT rules for local addresses, and each packet keeps
  * it alive. TCP needs no help: this host resets such a connection, and the client makes a new one.
+ *
+ * <p>The former owner's MAC would be used again when the address moves on, if this host misses that
+ * announcement.
  *
  * <p>The work is done on a thread of its own, so it delays no announcement. It spares what this
  * host serves, so it may be repeated. Thread-safe.
@@ -78,6 +82,7 @@ public final class ArrivalCleaner implements AutoCloseable {
     private void clearNow(Set<InetAddress> addresses) {
         try (Rtnetlink rtnetlink = new Rtnetlink(kernel)) {
             clearFlows(rtnetlink, addresses);
+            NeighbourEntry.deleteLearned(rtnetlink, addresses);
         } catch (IOException | RuntimeException e) {
             warn(e);
         }

@@ -6,6 +6,7 @@ import flip.agent.helper.io.Log;
 import flip.agent.helper.net.AddressManager;
 import flip.agent.helper.net.AnnouncementScheduler;
 import flip.agent.helper.net.Announcer;
+import flip.agent.helper.net.ArrivalCleaner;
 import flip.agent.helper.net.VirtualAddress;
 import flip.agent.kernel.AddressKey;
 import flip.agent.kernel.Kernel;
@@ -55,6 +56,7 @@ public final class Watch {
     private final NetworkCache network;
     private final Announcer announcer;
     private final AddressManager addressManager;
+    private final ArrivalCleaner arrivals;
     private final ConflictDetector conflicts;
     private final ExpectedAddresses expected;
     private final AnnouncementScheduler announcements;
@@ -78,6 +80,10 @@ public final class Watch {
 
     /** Opens the sockets that {@link #run} closes. */
     public Watch(Kernel kernel, Log log, LineChannel channel) throws IOException {
+        this(kernel, log, channel, new ArrivalCleaner(kernel, log));
+    }
+
+    Watch(Kernel kernel, Log log, LineChannel channel, ArrivalCleaner arrivals) throws IOException {
         this.kernel = kernel;
         this.log = log;
         this.channel = channel;
@@ -85,6 +91,7 @@ public final class Watch {
         network = new NetworkCache(kernel, log, rtnetlink, new NetworkListener());
         announcer = new Announcer(kernel);
         addressManager = new AddressManager(kernel, log);
+        this.arrivals = arrivals;
         conflicts = new ConflictDetector(kernel, channel, rtnetlink, network, announcer);
         expected = new ExpectedAddresses(kernel, log, rtnetlink, network);
         announcements = AnnouncementScheduler.forRefresh(kernel, log, this::mayAnnounce);
@@ -98,6 +105,7 @@ public final class Watch {
                 network;
                 announcer;
                 addressManager;
+                arrivals;
                 conflicts;
                 expected;
                 announcements;
@@ -213,6 +221,7 @@ public final class Watch {
         announcements.startAfterPause(now, address); // The takeover has its own announcements.
         notifier.start(name, address);
         publisher.add(name, address.spec());
+        arrivals.clear(List.of(address.address())); // No script does that.
         checkBy(now.plus(CHECK_DELAY));
     }
 

@@ -65,14 +65,12 @@ final class ReleaseFaults extends ForwardingKernel {
         super.sendto(fd, datagram, address);
     }
 
-    /**
-     * Writes how many addresses are about to be removed. */
+    /** Writes how many addresses are about to be removed. */
     private void recordRemoval(byte[] datagram) {
         try {
             List<NetlinkMessage> requests = NetlinkMessage.decode(datagram);
             if (requests.get(0).type() == Rtnetlink.RTM_DELADDR) {
                 Files.writeString(folder.resolve("removals"), String.valueOf(requests.size()));
-                
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

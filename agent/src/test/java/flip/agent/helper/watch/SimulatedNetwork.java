@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import flip.agent.helper.io.LineChannel;
+import flip.agent.helper.net.ArrivalCleaner;
 import flip.agent.kernel.Bpf;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.ForwardingKernel;
@@ -90,7 +91,9 @@ final class SimulatedNetwork extends ForwardingKernel {
     /** Runs a watch, and closes its input at that time. */
     void runUntil(long time) throws IOException {
         at(time, () -> queue(INPUT).add(new byte[0]));
-        new Watch(this, this::record, new LineChannel(this, this::record, INPUT, 1)).run();
+        ArrivalCleaner idle = new ArrivalCleaner(this, this::record);
+        idle.close(); // Its thread would run outside the virtual time.
+        new Watch(this, this::record, new LineChannel(this, this::record, INPUT, 1), idle).run();
         assertThat(queues).as("open descriptors").containsOnlyKeys(INPUT);
     }
 
