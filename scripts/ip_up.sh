@@ -78,7 +78,9 @@ add_step_by_step() {
 # Tells the neighbours five times in three seconds, in the background. An agent that sets FLIP_ANNOUNCED does that itself,
 # and so do the kernels of other systems.
 announce() {
-	[ -z "${FLIP_ANNOUNCED-}" ] && [ "$interface" != lo ] && [ "$system" = Linux ] || return 0
+	known=${FLIP_DATUM-$address} # A wrapper may add further addresses, which the agent does not know.
+	[ -z "${FLIP_ANNOUNCED-}" ] || [ "${known%/*}" != "$address" ] || return 0
+	[ "$interface" != lo ] && [ "$system" = Linux ] || return 0
 	silent="nothing here can announce $address on $interface, so neighbours may take minutes to find it"
 	case $family in 4) tool=arping package=iputils-arping ;; *) tool=ndptool package=libndp-tools ;; esac
 	forwards=0 && read -r forwards 2>/dev/null <"/proc/sys/net/ipv6/conf/$interface/forwarding"

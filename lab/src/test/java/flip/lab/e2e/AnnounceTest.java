@@ -114,12 +114,23 @@ class AnnounceTest {
     void theScriptIsSilentWhereTheAgentAnnounces() throws IOException {
         CommandResult ran =
                 hosts.in(
-                        Map.of("FLIP_ANNOUNCED", "1"),
+                        Map.of("FLIP_ANNOUNCED", "1", "FLIP_DATUM", "10.0.0.9/32"),
                         List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", ON_V0));
 
         assertThat(ran.output()).isEmpty();
         assertThat(hosts.addresses("v0")).containsExactly("10.0.0.9/32");
         assertThat(hosts.processes()).isZero();
+    }
+
+    @Test
+    void aFurtherAddressOfAWrapperIsAnnouncedByTheScript() throws IOException {
+        hosts.neighbourKnowsElsewhere("10.0.0.9");
+
+        hosts.in(
+                Map.of("FLIP_ANNOUNCED", "1", "FLIP_DATUM", "10.0.0.8"),
+                List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", ON_V0));
+
+        await().atMost(20, SECONDS).until(() -> hosts.neighbourKnowsHere("10.0.0.9"));
     }
 
     @Test

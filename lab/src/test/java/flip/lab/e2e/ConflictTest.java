@@ -8,7 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -260,9 +265,38 @@ class ConflictTest {
     void anOwnerAnnouncesForEver() {
         oneAddress(FIRST, "yield");
 
-        // Whoever took it announces it for three seconds, the watch after that.
-        await().atMost(TIMEOUT).until(() -> processes("announce.pl").isEmpty());
+        // By now the takeover has made its five announcements, and the watch its first ones.
+        long later = System.nanoTime() + Duration.ofSeconds(4).toNanos();
+        String owner = hardware("flip1");
         try (Sniffer sniffer = sniffer()) {
+            assertThat(
+                            sniffer.awaitFrame(
+                                    it -> it.at() > later && it.announces(address(FIRST), owner),
+                                    TIMEOUT))
+                    .isPresent();
+        }
+    }
+
+    @Test
+    void theWatchAnnouncesForAWrapperOfIpUpThatStillRuns(@TempDir Path folder) throws IOException {
+        new Tools(folder)
+                .fake(
+                        "up",
+                        "[ \"$FLIP_ANNOUNCED\" = 1 ] || exit 1",
+                        ": >\"$0.$FLIP_SERVER\"",
+                        "until [ -e \"$0.go\" ]; do sleep 0.1; done",
+                        TwoHosts.script("ip_up.sh") + " \"$@\"",
+                        "exec sleep 60");
+        fixture.documented(Timings.TOLERANT)
+                .addresses(FIRST)
+                .addProperty("alive", folder.resolve("up").toString());
+
+        fixture.agents().startAll();
+        await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("up.flip1")));
+
+        try (Sniffer sniffer = sniffer()) {
+            Files.createFile(folder.resolve("up.go"));
+
             awaitAnnouncement(sniffer, FIRST, "flip1");
         }
     }

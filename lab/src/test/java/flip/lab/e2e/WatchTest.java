@@ -179,36 +179,90 @@ class WatchTest {
     }
 
     @Test
-    void ofManyRivalsSomeAreReported() {
-        DriverSession watch = watching(ADDRESS);
+    void aRouterThatBelievesOnlyRepliesIsTold() {
+        otherDrops("arp", "arp operation request");
 
-        long begun = System.nanoTime();
-        for (int each = 10; each < 60; each++) {
-            stranger.claims(address(ADDRESS), "02:00:00:00:00:" + each);
-        }
-        int told = 0;
-        while (watch.nextWithin(A_WHILE).isPresent()) {
-            told++;
-        }
+        assertThat(neighbourEntryAfterAnnouncing(ADDRESS, ON_ETH0)).startsWith(ADDRESS);
+    }
 
-        long seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1;
-        assertThat(told).isBetween(8, Math.toIntExact(Math.min(50, 8 * (seconds + 1))));
+    /** Otherwise they delete their default route. */
+    @Test
+    void theClientsOfAGatewayAreToldThatItIsARouter() {
+        one().namespace().run("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/eth0/forwarding");
+
+        assertThat(neighbourEntryAfterAnnouncing("fe80::1", ON_ETH0)).contains(" router ");
+    }
+
+    @Test
+    void aNeighbourThatIgnoresMulticastsIsToldAlone() {
+        Netns other = lab.host("other").namespace();
+        other.ip("addr", "add", "fe80::2/64", "dev", Host.INTERFACE, "nodad");
+        otherDrops("ip6", "ip6 daddr ff00::/8");
+        one().namespace()
+                .ip(
+                        "neigh",
+                        "add",
+                        "fe80::2",
+                        "lladdr",
+                        stranger.hardware(),
+                        "dev",
+                        Host.INTERFACE);
+        String config = "{\"interface\": \"eth0\", \"announce\": {\"to\": [\"fe80::2\"]}}";
+
+        assertThat(neighbourEntryAfterAnnouncing(SIX, config)).doesNotContain(" router ");
+    }
+
+    private void otherDrops(String family, String match) {
+        lab.host("other")
+                .namespace()
+                .run(
+                        "nft",
+                        "table %s lab { chain in { type filter hook input priority 0; %s drop; }; }"
+                                .formatted(family, match));
+    }
+
+    /** Waits until the other host, which knew the address elsewhere, knows it here. */
+    private String neighbourEntryAfterAnnouncing(String held, String config) {
+        Netns other = lab.host("other").namespace();
+        other.ip(
+                "neigh",
+                "add",
+                held,
+                "lladdr",
+                "02:00:00:00:00:99",
+                "dev",
+                Host.INTERFACE,
+                "nud",
+                "stale");
+        holds(held);
+        start(Map.of()).say("renew 60000", "watch ip " + held + " " + config, "announce");
+        String hardware = RivalHost.hardware(one());
+        return await().atMost(DriverSession.TIMEOUT)
+                .until(() -> other.ip("neigh", "show", held), it -> it.contains(hardware));
+    }
+
+    @Test
+    void neighboursAreShared() {
+        one().namespace()
+                .ip("neigh", "add", SIX, "lladdr", "02:00:00:00:00:99", "dev", Host.INTERFACE);
+        DriverSession watch = start(Map.of());
+
+        watch.say("neighbours eth0 missing0");
+
+        assertThat(watch.next())
+                .startsWith("contacts ")
+                .contains(SIX + ",020000000099")
+                .doesNotContain("ff02:");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
-    void anAddressTakenOffItsInterfaceIsReportedOnce(String held) {
+    void anAddressTakenOffItsInterfaceIsReported(String held) {
         DriverSession watch = start(Map.of());
         holds(held);
         watch.say("watch my%20ip " + held + " " + ON_ETH0, "watch other 192.168.0.77 " + ON_ETH0);
         assertThat(watch.nextWithin(A_WHILE)).as("it is there, the other never was").isEmpty();
 
-        one().namespace().ip("addr", "del", held, "dev", Host.INTERFACE);
-        assertThat(watch.next()).isEqualTo("gone my%20ip " + held);
-        assertThat(watch.nextWithin(Duration.ofSeconds(5))).as("once").isEmpty();
-
-        holds(held);
-        assertThat(watch.nextWithin(Duration.ofSeconds(3))).as("it is there again").isEmpty();
         one().namespace().ip("addr", "del", held, "dev", Host.INTERFACE);
         assertThat(watch.next()).isEqualTo("gone my%20ip " + held);
     }

@@ -57,6 +57,7 @@ final class SimulatedNetwork extends ForwardingKernel {
     boolean privileged = true;
     boolean agentReads = true;
     boolean losesNotifications;
+    int interfaceFlags = IFF_RUNNING;
     int stalledIndex;
     int neighbours;
     Consumer<byte[]> damage = datagram -> {};
@@ -240,7 +241,7 @@ final class SimulatedNetwork extends ForwardingKernel {
                     ifreq.putInt(
                             16, List.of("", "lo", "sim2", "sim3").indexOf(Structs.text(argument)));
             case SIOCGIFHWADDR -> ifreq.putShort(16, (short) 1).put(18, MAC.parseHex(mac));
-            default -> ifreq.putShort(16, (short) IFF_RUNNING);
+            default -> ifreq.putShort(16, (short) interfaceFlags);
         }
     }
 

@@ -80,15 +80,16 @@ class WatchTranscriptTest {
     }
 
     @Test
-    void aMissingAddressIsNotAnnouncedAndIsGoneOnce() throws IOException {
+    void aMissingAddressIsNotAnnouncedAndIsGoneOnceForEachLoss() throws IOException {
         holdsAndHears(RENEW, WATCH);
         host.at(500, () -> host.delete(2, ADDRESS));
         host.at(600, "defend ip " + ADDRESS);
         host.at(100_000, () -> host.add(2, ADDRESS));
+        host.at(102_000, () -> host.delete(2, ADDRESS));
 
         host.runUntil(105_000);
 
-        assertThat(host.times("gone")).containsExactly(2600L);
+        assertThat(host.times("gone")).containsExactly(2600L, 104_100L);
         assertThat(host.times("announces")).containsExactly(101_000L);
     }
 
@@ -145,6 +146,19 @@ class WatchTranscriptTest {
         assertThat(host.texts("cannot"))
                 .containsExactly(
                         "cannot announce 10.3.0.1 on sim3: send: Resource temporarily unavailable");
+    }
+
+    @Test
+    void anInterfaceOnWhichNobodyCanBeToldIsLogged() throws IOException {
+        host.interfaceFlags |= /* IFF_NOARP */ 0x80;
+        holdsAndHears(EXPECT);
+
+        host.runUntil(5000);
+
+        assertThat(host.texts("cannot"))
+                .singleElement()
+                .asString()
+                .endsWith("the other side needs a route to the address");
     }
 
     @ParameterizedTest(name = "{0}")
