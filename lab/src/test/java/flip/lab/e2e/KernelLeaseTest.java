@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import static flip.lab.e2e.DriverFixture.ADDRESS;
 import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -324,6 +325,25 @@ class KernelLeaseTest {
         next.hangUp();
         assertThat(next.exitCode()).isZero();
         assertThat(fixture.rules()).isEmpty();
+    }
+
+    /** A thread that waits for the processor can hold up a garbage collection, and so a renewal. */
+    @Test
+    void allThreadsOfTheDriverHaveAHighPriority() {
+        assumeThat(Command.run("nice", "-n", "-40", "nice").strip())
+                .as("CAP_SYS_NICE")
+                .isEqualTo("-20");
+        DriverSession driver = fixture.driver();
+
+        // The nice value is the 17th field after the name of a thread.
+        String values =
+                Command.run(
+                        "sh",
+                        "-c",
+                        "sed 's/.*) //' /proc/$0/task/*/stat 2>/dev/null | cut -d' ' -f17",
+                        "" + driver.pid());
+
+        assertThat(values.lines()).containsOnly("-15");
     }
 
     @Test

@@ -86,6 +86,7 @@ public final class AddressDriver {
                 NetlinkSocket changes = Rtnetlink.subscribe(kernel)) {
             Optional<String> noLeases = holdings.prepare();
             noLeases.ifPresent(why -> log.warn("no kernel leases on this host: " + why));
+            rehearse();
             agent.send(
                     "hello 1 will",
                     noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
@@ -102,6 +103,11 @@ public final class AddressDriver {
             will.send();
             return 0;
         }
+    }
+
+    /** Loads the code that reads a takeover. */
+    private static void rehearse() {
+        Command.batches(List.of("renew s 1.5", "1 alive s d {}")).get(0).get(0).until();
     }
 
     private void serve(NetlinkSocket changes) throws IOException {

@@ -100,6 +100,7 @@ public final class Holdings implements AutoCloseable {
         filter.prepare(!removeLeftovers());
         connections.prepare();
         rehearse();
+        renew(Map.of()); // The first renewal starts a thread.
         return filter.whyNoLeases();
     }
 
