@@ -116,7 +116,8 @@ public final class DoctorCommand implements Callable<Integer> {
                         .filter(spec -> spec.servers().contains(settings.self()))
                         .toList();
         List<SystemSpec> addresses = systems.stream().filter(DoctorCommand::usesOurTools).toList();
-        findings.addAll(new HostCheck(addresses, path()).findings());
+        HostCheck hostCheck = new HostCheck(addresses, path());
+        findings.addAll(hostCheck.findings());
         boolean needsHelper =
                 systems.stream()
                         .anyMatch(
@@ -126,7 +127,11 @@ public final class DoctorCommand implements Callable<Integer> {
                                                         || driver.named()
                                                                 .equals(ResourceAgent.JOBS)));
         if (needsHelper || !addresses.isEmpty()) {
-            findings.add(HelperCheck.finding(needsHelper, !addresses.isEmpty()));
+            Finding helper = HelperCheck.finding(needsHelper, !addresses.isEmpty());
+            findings.add(helper);
+            if (helper.level() != Finding.Level.OK) {
+                findings.addAll(hostCheck.announcers());
+            }
         }
         findings.addAll(
                 OtherInterfacesCheck.findings(

@@ -45,6 +45,26 @@ final class HostCheck {
         return findings;
     }
 
+    /** Checks the programs with which ip_up announces on Linux, where the helper cannot. */
+    List<Finding> announcers() {
+        if (!"Linux".equals(System.getProperty("os.name"))) {
+            return List.of();
+        }
+        String without = "without the helper, neighbours may take minutes to find an address";
+        return systems.stream()
+                .filter(spec -> !(spec.resourceAgent() instanceof ResourceAgent.Driver))
+                .flatMap(spec -> spec.groups().stream())
+                .flatMap(group -> group.data().stream())
+                .map(datum -> datum.id().contains(":"))
+                .distinct()
+                .map(
+                        isIpv6 ->
+                                isIpv6
+                                        ? program("ndptool", false, without, "libndp-tools")
+                                        : program("arping", false, without, "iputils-arping"))
+                .toList();
+    }
+
     private Finding privileges() {
         String user = System.getProperty("user.name", "?");
         boolean allowed =

@@ -196,6 +196,16 @@ class DoctorCommandTest {
     }
 
     @Test
+    void onlyScriptsNeedAProgramToAnnounce() throws Exception {
+        List<SystemSpec> scripts = systems("\"alive\": \"ip_up\", \"down\": \"ip_down\"");
+
+        assertThat(new HostCheck(scripts, List.of(folder)).announcers())
+                .extracting(each -> each.level() + " " + each.check())
+                .containsExactly("WARN arping");
+        assertThat(new HostCheck(systems(DRIVER), List.of(folder)).announcers()).isEmpty();
+    }
+
+    @Test
     void withoutAKernelLeaseAMissingNftIsAWarning() throws Exception {
         assertThat(
                         new HostCheck(
