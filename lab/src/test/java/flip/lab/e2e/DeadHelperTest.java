@@ -49,6 +49,23 @@ class DeadHelperTest {
 
     @Test
     @Tag("long")
+    void theAgentRemovesTheLinkOfAVirtualMac() throws IOException {
+        ProcessHandle helper =
+                startWithSuccessorThat(
+                        HANGS,
+                        "{'data': [{'id': '%s', 'prefer': 'flip1', 'config': {'mac': '%s'}}, {'id': '%s', 'prefer': 'flip'}]}"
+                                .formatted(FIRST, VirtualMacTest.MAC, ClusterExtension.SECOND));
+        long killed = System.nanoTime();
+
+        helper.destroyForcibly();
+
+        assertMovedSince(killed);
+        assertThat(fixture.host("flip1").namespace().ip("link")).doesNotContain(VirtualMacTest.MAC);
+        assertThat(fixture.host("flip").namespace().ip("link")).contains(VirtualMacTest.MAC);
+    }
+
+    @Test
+    @Tag("long")
     void theAddressMovesIfTheHelperAndTheNextOneHang() throws IOException {
         ProcessHandle helper = startWithSuccessorThat(HANGS);
         long stopped = System.nanoTime();
@@ -60,9 +77,15 @@ class DeadHelperTest {
 
     /** Returns the helper of flip1. Each later start of it runs these commands instead. */
     private ProcessHandle startWithSuccessorThat(String commands) throws IOException {
+        return startWithSuccessorThat(commands, "{}");
+    }
+
+    private ProcessHandle startWithSuccessorThat(String commands, String systemKeys)
+            throws IOException {
         fixture.documented(Timings.TOLERANT)
                 .policy("stop")
                 .driver("ip_driver")
+                .with(ClusterFile.SYSTEM, systemKeys)
                 .system(ClusterFile.SYSTEM)
                 .addProperty("kernel_lease", false);
         Path shipped = Repository.root().resolve("scripts/ip_driver.sh");

@@ -36,9 +36,11 @@ class VirtualMacTest {
         String real = host.run("cat", "/sys/class/net/eth0/address").strip();
 
         try (Sniffer cable = Sniffer.on(fixture.lab().hosts(), fixture.host())) {
-            client.ip("neigh", "flush", "all");
             host.ip("neigh", "flush", "all");
-            List.of(ADDRESS, SIX, own).forEach(this::awaitAnswer);
+            for (String address : List.of(ADDRESS, SIX, own)) {
+                client.ip("neigh", "flush", "to", address);
+                awaitAnswer(address);
+            }
 
             assertThat(
                             cable.awaitFrame(
