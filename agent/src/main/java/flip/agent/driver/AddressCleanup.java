@@ -9,7 +9,6 @@ import flip.agent.kernel.NativeKernel;
 import flip.systems.Run;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +17,6 @@ import org.slf4j.LoggerFactory;
 
 /** Removes the addresses of a dead helper, with the helper's own classes. */
 final class AddressCleanup implements Cleanup {
-    private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(2);
-    private static final int MAX_LOCK_RETRIES = 10;
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final Path lockFile;
@@ -47,11 +44,8 @@ final class AddressCleanup implements Cleanup {
     public Optional<List<Run>> release(List<Run> runs) throws IOException {
         Kernel kernel = NativeKernel.load();
         try (DriverLock lock = DriverLock.open(kernel, lockFile)) {
-            for (int retries = 0; !lock.tryAcquire(); retries++) {
-                if (retries == MAX_LOCK_RETRIES) {
-                    return Optional.empty();
-                }
-                kernel.sleep(LOCK_RETRY_DELAY);
+            if (!lock.acquireSoon()) {
+                return Optional.empty();
             }
             try (Holdings holdings = new Holdings(kernel, log::warn, lock)) {
                 return Optional.of(release(holdings, runs));

@@ -1,10 +1,13 @@
 package flip.agent.driver;
 
 import flip.agent.api.EventCode;
+import flip.agent.driver.ResidentProgram.Demand;
+import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.telemetry.Events;
 import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
+import flip.systems.catalog.ResourceAgent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +164,10 @@ final class Driver implements ResidentProgram {
 
     @Override
     public void onProcess(DriverProcess process) {
-        fallback.use(process.cleanup());
+        fallback.use(
+                name.equals(ResourceAgent.JOBS)
+                        ? process.lock().map(JobCleanup::new)
+                        : process.cleanup());
         if (wanted.orElse(false)) {
             fallback.prepare();
         }

@@ -239,6 +239,45 @@ class JobTest {
     }
 
     @Test
+    void aDetachedChildOfAKilledDriverIsEndedByTheAgentOrByRelease() throws IOException {
+        job("#!/bin/sh\nsetsid sh -c 'echo $$ >$0; exec sleep 600' $0.$FLIP_SERVER &\nwait\n");
+        Path options = Files.createFile(fixture.agents().folder().resolve("options"));
+        fixture.agents().startAfter("flip1", "export FLIP_HELPER_OPTIONS=@" + options);
+        List.of("flip", "flip2").forEach(fixture.agents()::start);
+        ProcessHandle first = awaitChild("flip1");
+
+        Files.writeString(options, "-XX:NoFurtherDriverStarts");
+        driverOf(first).destroyForcibly();
+
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> !JobDriverTest.isRunning(first));
+
+        fixture.agents().agent("flip1").kill();
+        ProcessHandle second = awaitChild("flip");
+        ProcessHandle driver = driverOf(second);
+        Netns.signal((int) driver.pid(), Daemon.STOP);
+        fixture.agents().agent("flip").kill();
+        driver.destroyForcibly();
+
+        assertThat(fixture.agents().release("flip")).isZero();
+        assertThat(JobDriverTest.isRunning(second)).isFalse();
+    }
+
+    private ProcessHandle awaitChild(String server) {
+        Path file = fixture.agents().folder().resolve("job." + server);
+        return await().atMost(ClusterExtension.TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () ->
+                                ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
+                                        .orElseThrow(),
+                        JobDriverTest::isRunning);
+    }
+
+    private static ProcessHandle driverOf(ProcessHandle child) {
+        return child.parent().flatMap(ProcessHandle::parent).orElseThrow();
+    }
+
+    @Test
     void aJobWhoseProgramIsMissingGoesElsewhere() {
         ClusterFile file =
                 job("#!/bin/sh\nexec sleep 600\n")

@@ -143,6 +143,7 @@ class SystemdTest {
                 .contains("user nobody may not use it");
         assertThat(host.run("! " + member + "rm /run/flip-elect/socket"))
                 .contains("Permission denied");
+        assertThatACgroupStopsACommandThatBecameRoot(member);
         host.run("! " + stranger + "test -w /run/flip-elect/socket");
 
         host.run("systemctl stop flip");
@@ -166,6 +167,23 @@ class SystemdTest {
         host.awaitSuccess("grep -x \"$(pgrep -fx 'sleep 601')\" " + cgroups + "/cgroup.procs");
         assertThat(host.run("pgrep -cfx 'sleep 601'")).isEqualTo("1");
         assertThat(host.run("cat /run/flip.log")).doesNotContainPattern(SandboxTest.REFUSAL);
+    }
+
+    private void assertThatACgroupStopsACommandThatBecameRoot(String member) {
+        host.run(
+                """
+    install -m 4755 "$(command -v setpriv)" /run/sudo
+    cd /sys/fs/cgroup; mkdir member; chown 65534 member member/cgroup.procs
+    echo $$ >member/cgroup.procs
+    %s flip elect /root -- /run/sudo --reuid=0 sleep 602 >>/run/elect.log 2>&1 &
+    echo $! >/run/elect.pid
+    """
+                        .formatted(member));
+        host.awaitSuccess("cat /run/elect.log; pgrep -U root -fx 'sleep 602'");
+
+        host.run("kill -KILL $(cat /run/elect.pid)");
+
+        host.awaitSuccess("! pgrep -fx 'sleep 602' && ! ls -d /sys/fs/cgroup/member/flip-job-*");
     }
 
     private void configure(int version, String dataDir, String alive, String address) {

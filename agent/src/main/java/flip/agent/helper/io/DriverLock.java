@@ -24,6 +24,8 @@ public final class DriverLock implements AutoCloseable {
     /** The agent ends a driver that is silent for 5 s. */
     private static final Duration WAITING_PERIOD = Duration.ofSeconds(2);
 
+    private static final Duration QUICK_RETRY_DELAY = Duration.ofMillis(2);
+    private static final int MAX_QUICK_RETRIES = 10;
     private static final int MAX_PID_BYTES = 11;
     private final Kernel kernel;
     private final Path path;
@@ -63,6 +65,17 @@ public final class DriverLock implements AutoCloseable {
     /** Takes the lock if it is free. Does not touch the disk. */
     public boolean tryAcquire() throws ErrnoException {
         return kernel.tryLock(fd);
+    }
+
+    /** Takes the lock if it is free within some milliseconds, as that of a killed process is. */
+    public boolean acquireSoon() throws ErrnoException {
+        for (int retries = 0; !tryAcquire(); retries++) {
+            if (retries == MAX_QUICK_RETRIES) {
+                return false;
+            }
+            kernel.sleep(QUICK_RETRY_DELAY);
+        }
+        return true;
     }
 
     /**
