@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multimaps;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.driver.DriverTimeouts;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptRun;
@@ -18,6 +19,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,6 +119,8 @@ final class ReleaseRuns implements AutoCloseable {
             ConfiguredDatum configuredDatum, ResourceAgent.Driver driver) {
         SystemSpec system = configuredDatum.spec();
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
+        // The timeout is for the release. The start of a JVM alone may take longer.
+        Duration limit = system.timeout().plus(DriverTimeouts.DEFAULT.hello());
         drivers.run(
                 new Run(
                         runs.incrementAndGet(),
@@ -126,8 +130,8 @@ final class ReleaseRuns implements AutoCloseable {
                         driver,
                         configuredDatum.datum().configJson(),
                         ImmutableSortedMap.of(),
-                        configuredDatum.spec().timeout(),
-                        configuredDatum.spec().timeout()),
+                        limit,
+                        limit),
                 runOutcome -> failure.complete(failure(runOutcome)),
                 lost -> {}); // This driver acquires nothing that it could lose.
         return failure.join();

@@ -218,6 +218,7 @@ class ElectCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aScriptGetsItsTerminalBack() throws Exception {
         Files.writeString(
                 folder.resolve("twice"),
@@ -231,6 +232,7 @@ class ElectCommandTest {
     }
 
     @Test
+    @Tag("long")
     void ctrlZReturnsToTheShellAndGivesUpTheLead() throws Exception {
         Files.writeString(
                 folder.resolve("suspend"),
