@@ -10,6 +10,7 @@ import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
@@ -24,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -52,8 +55,15 @@ final class Acquirer {
     /** Missing groups that wait only for a free run. */
     private final TreeMap<DataGroupName, PlacedGroup> ready = new TreeMap<>();
 
-    /** Held data that somebody removed from this host. */
-    private final Set<DatumName> removed = new TreeSet<>();
+    /** Acquired steps whose effect is gone. */
+    private final Set<Holding> removed = new TreeSet<>(Holding.ORDER);
+
+    /** A step of a datum, with the settings for its {@code alive}. */
+    private record NextStep(ConfiguredDatum datum, int position) {
+        ResourceAgent resourceAgent() {
+            return datum.spec().steps().get(position);
+        }
+    }
 
     Acquirer(
             ServerId self,
@@ -142,8 +152,8 @@ final class Acquirer {
         desiredState.plan().systemNames().forEach(system -> startReady(system, terms));
     }
 
-    void requestRepair(DatumName name) {
-        removed.add(name);
+    void requestRepair(Holding holding) {
+        removed.add(holding);
     }
 
     /**
@@ -152,12 +162,12 @@ final class Acquirer {
      * instead.
      */
     void repair(Moment now, MembershipSnapshot snapshot, boolean living) {
-        for (DatumName name : removed) {
-            holdings.find(name)
-                    .filter(it -> it.state() == HoldingState.ALIVE)
-                    .ifPresent(it -> repair(now, snapshot, living, it));
+        for (Holding holding : removed) {
+            if (holding.state() == HoldingState.ALIVE) {
+                repair(now, snapshot, living, holding);
+            }
         }
-        removed.removeIf(name -> holdings.state(name) != HoldingState.ALIVE);
+        removed.removeIf(holding -> holding.state() != HoldingState.ALIVE);
     }
 
     private void repair(Moment now, MembershipSnapshot snapshot, boolean living, Holding holding) {
@@ -168,8 +178,10 @@ final class Acquirer {
                 && !desiredState.isPlanMissing()
                 && desiredState.isGivenHere(datum.name())
                 && !holdings.isNamesakeBeingReleased(datum.name())
-                && runs.isRoomFor(Verb.ALIVE, datum.spec())) {
-            long run = runs.start(Verb.ALIVE, datum, false, now, snapshot, actions);
+                && runs.isRoomFor(Verb.ALIVE, datum.spec(), holding.position())) {
+            long run =
+                    runs.startAlive(
+                            datum, holding.position(), snapshot.leaseUntil().since(now), actions);
             holdings.startRepair(holding, run, snapshot.leaseUntil());
         }
     }
@@ -180,12 +192,15 @@ final class Acquirer {
                 ready.tailMap(new DataGroupName(system, "")).values().iterator();
         while (groups.hasNext()) {
             PlacedGroup placed = groups.next();
-            if (!runs.isRoomFor(Verb.ALIVE, placed.spec())
+            IntPredicate hasRoom = position -> runs.isRoomFor(Verb.ALIVE, placed.spec(), position);
+            if (IntStream.range(0, placed.spec().steps().size()).noneMatch(hasRoom)
                     || !holdings.isRoomFor(placed.configurationText())) {
                 return;
             }
-            groups.remove();
-            start(placed, terms);
+            if (next(placed).map(it -> hasRoom.test(it.position())).orElse(true)) {
+                groups.remove();
+                start(placed, terms);
+            }
         }
     }
 
@@ -205,15 +220,46 @@ final class Acquirer {
         return next(placed).isEmpty();
     }
 
-    /** Next datum of the group to acquire. The data of a group are acquired one after the other. */
-    private Optional<ConfiguredDatum> next(PlacedGroup placed) {
-        return placed.configuredData().stream()
-                .filter(
-                        configuredDatum ->
-                                holdings.state(configuredDatum.name()) != HoldingState.ALIVE)
-                .filter(configuredDatum -> !rollbacks.isSkipped(configuredDatum.name()))
-                .findFirst()
-                .map(rollbacks::choose);
+    /**
+     * Next step of the group. Its data get their first step one after the other, then their second,
+     * and so on. So no address waits for a script.
+     */
+    private Optional<NextStep> next(PlacedGroup placed) {
+        NextStep next = null;
+        for (ConfiguredDatum wanted : placed.configuredData()) {
+            if (rollbacks.isSkipped(wanted.name())) {
+                continue;
+            }
+            ConfiguredDatum datum = settings(wanted);
+            int position = 0;
+            int count = datum.spec().steps().size();
+            while (position < count && isAlive(placed, datum, position)) {
+                position++;
+            }
+            if (position == 0) {
+                return Optional.of(new NextStep(datum, 0));
+            }
+            if (position < count && (next == null || position < next.position())) {
+                next = new NextStep(datum, position);
+            }
+        }
+        return Optional.ofNullable(next);
+    }
+
+    /** All steps of a datum have the same settings. For new ones, it is released as a whole. */
+    private ConfiguredDatum settings(ConfiguredDatum wanted) {
+        ConfiguredDatum chosen = rollbacks.choose(wanted);
+        return holdings.settings(wanted.name())
+                .filter(held -> !held.worksLike(chosen))
+                .orElse(chosen);
+    }
+
+    private boolean isAlive(PlacedGroup placed, ConfiguredDatum datum, int position) {
+        Optional<Holding> step =
+                datum.spec().isGroupJob(position)
+                        ? holdings.groupJob(placed.name())
+                        : holdings.find(datum.name(), position);
+        return step.isPresent() && step.get().state() == HoldingState.ALIVE;
     }
 
     /**
@@ -235,7 +281,7 @@ final class Acquirer {
         boolean released = isReleased(placed, terms);
         return terms.mayHold()
                 && released
-                && next(placed).filter(it -> lastWill.allows(it.spec().resourceAgent())).isPresent()
+                && next(placed).filter(it -> lastWill.allows(it.resourceAgent())).isPresent()
                 && fences.allow(placed.spec())
                 && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
                 && isReady(placed, terms);
@@ -272,43 +318,43 @@ final class Acquirer {
         return overdue;
     }
 
-    /**
-     * Returns whether the next datum of the group may be acquired now. No run of the group may be
-     * active, and none of its data may be in release.
-     */
+    /** Returns whether the next step of the group may be acquired now. */
     private boolean isReady(PlacedGroup placed, Terms terms) {
+        NextStep next = next(placed).orElseThrow();
+        DatumName name = next.datum().name();
         return pendingGroups.isDue(placed, terms.now(), terms.snapshot().leaseUntil())
                 && placed.configuredData().stream()
-                        .map(configuredDatum -> holdings.state(configuredDatum.name()))
-                        .allMatch(Acquirer::isAtRest)
+                        .flatMap(datum -> holdings.steps(datum.name()).stream())
+                        .noneMatch(step -> blocks(step, next))
+                // After a change of groups, a former job may still run.
+                && holdings.find(name, next.position()).filter(Holding::isHeld).isEmpty()
+                && !(next.datum().spec().isGroupJob(next.position())
+                        && holdings.groupJob(placed.name()).isPresent())
                 // A datum of another system may have the same id. Its down would undo this alive.
-                && next(placed)
-                        .filter(
-                                configuredDatum ->
-                                        !holdings.isNamesakeBeingReleased(configuredDatum.name()))
-                        .isPresent();
+                && !holdings.isNamesakeBeingReleased(name);
     }
 
-    private static boolean isAtRest(HoldingState state) {
-        return switch (state) {
-            case DOWN, FAILED, ALIVE -> true;
-            case ACQUIRING, RELEASING, UNKNOWN -> false;
+    /**
+     * A group has one {@code alive} at a time, and none during a release. But a lost address does
+     * not wait for a later step.
+     */
+    private static boolean blocks(Holding step, NextStep next) {
+        return switch (step.state()) {
+            case DOWN, FAILED, ALIVE -> false;
+            case ACQUIRING -> step.position() <= next.position();
+            case RELEASING, UNKNOWN -> true;
         };
     }
 
     /** I4: everything is checked again, because the group may have waited for a free run. */
     private void start(PlacedGroup placed, Terms terms) {
         if (mayStart(placed, terms)) {
-            ConfiguredDatum configuredDatum = next(placed).orElseThrow();
+            NextStep next = next(placed).orElseThrow();
+            Moment leaseUntil = terms.snapshot().leaseUntil();
             long run =
-                    runs.start(
-                            Verb.ALIVE,
-                            configuredDatum,
-                            false,
-                            terms.now(),
-                            terms.snapshot(),
-                            actions);
-            holdings.startAlive(configuredDatum, run, terms.snapshot().leaseUntil());
+                    runs.startAlive(
+                            next.datum(), next.position(), leaseUntil.since(terms.now()), actions);
+            holdings.startAlive(placed.name(), next.datum(), next.position(), run, leaseUntil);
         }
     }
 }

@@ -1,7 +1,6 @@
 package flip.systems;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import flip.membership.protocol.Moment;
@@ -29,10 +28,13 @@ final class ActiveRuns {
 
     private final ServerId self;
     private final DesiredState desiredState;
-    private final Map<Long, Run> runs = new TreeMap<>();
+    private final Map<Long, Active> runs = new TreeMap<>();
 
     /** Runs of one kind share the limit {@code parallel}. */
-    private record Kind(Verb verb, String system) {}
+    private record Kind(Verb verb, String system, int position) {}
+
+    /** A run, with the position of its step. */
+    record Active(Run run, int position) {}
 
     private final Multiset<Kind> active = LinkedHashMultiset.create();
 
@@ -47,62 +49,70 @@ final class ActiveRuns {
 
     /**
      * Returns whether the system has a free run. {@code down} does not wait for {@code alive},
-     * because one that hangs must not keep another datum up.
+     * because one that hangs must not keep another datum up. Likewise, each step has runs of its
+     * own.
      */
-    boolean isRoomFor(Verb verb, SystemSpec spec) {
-        return active.count(new Kind(verb, spec.name())) < spec.parallel();
+    boolean isRoomFor(Verb verb, SystemSpec spec, int position) {
+        return active.count(new Kind(verb, spec.name(), position)) < spec.parallel();
+    }
+
+    /** Starts {@code alive} for a step, and returns the id of the run. */
+    long startAlive(ConfiguredDatum datum, int position, Duration leaseLeft, List<Action> actions) {
+        Run run = newRun(Verb.ALIVE, datum, position, false);
+        if (desiredState.policy(datum)
+                == SystemSpec.NoQuorumPolicy
+                        .STOP) { // Value at this moment. The agent updates it when it starts the
+            // script.
+            run =
+                    run.withVariable(
+                            ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
+        }
+        return start(run, position, actions);
     }
 
     /**
-     * Starts a run, and returns its id.
+     * Starts {@code down} for a step, and returns the id of the run.
      *
      * @param urgent whether the run must end within {@code guard}
      */
-    long start(
-            Verb verb,
-            ConfiguredDatum configuredDatum,
-            boolean urgent,
-            Moment now,
-            MembershipSnapshot snapshot,
-            List<Action> actions) {
-        Run run =
-                new Run(
-                        next++,
-                        configuredDatum.spec().name(),
-                        configuredDatum.datum().id(),
-                        verb,
-                        configuredDatum.spec().resourceAgent(),
-                        configuredDatum.datum().configJson(),
-                        environment(verb, configuredDatum, snapshot.leaseUntil().since(now)),
-                        configuredDatum.spec().timeout(),
-                        urgent
-                                ? Comparators.min(answerLimit(), configuredDatum.spec().timeout())
-                                : configuredDatum.spec().timeout());
-        runs.put(run.id(), run);
-        active.add(new Kind(verb, run.system()));
+    long startDown(Holding holding, ReleaseReason reason, boolean urgent, List<Action> actions) {
+        Run run = newRun(Verb.DOWN, holding.configuredDatum(), holding.position(), urgent);
+        return start(
+                run.withVariable(ScriptEnvironment.REASON, reason.word()),
+                holding.position(),
+                actions);
+    }
+
+    private long start(Run run, int position, List<Action> actions) {
+        runs.put(run.id(), new Active(run, position));
+        active.add(new Kind(run.verb(), run.system(), position));
         actions.add(new Action.Start(run));
         return run.id();
     }
 
-    private ImmutableSortedMap<String, String> environment(
-            Verb verb, ConfiguredDatum configuredDatum, Duration leaseLeft) {
+    private Run newRun(Verb verb, ConfiguredDatum configuredDatum, int position, boolean urgent) {
         DatumName name = configuredDatum.name();
-        Map<String, String> variables =
-                new TreeMap<>(
-                        ScriptEnvironment.of(
-                                verb.word(),
-                                self,
-                                name.system(),
-                                configuredDatum.datum(),
-                                desiredState.view().epoch(),
-                                desiredState.plan().owners(name),
-                                desiredState.history().previousOwners(name)));
-        if (verb == Verb.ALIVE
-                && desiredState.policy(configuredDatum) == SystemSpec.NoQuorumPolicy.STOP) {
-            // Value at this moment. The agent updates it when it starts the script.
-            variables.put(ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
-        }
-        return ImmutableSortedMap.copyOf(variables);
+        SystemSpec spec = configuredDatum.spec();
+        ResourceAgent resourceAgent = spec.steps().get(position);
+        Duration timeout = spec.timeout(resourceAgent.step());
+        return new Run(
+                next++,
+                name.system(),
+                name.datum(),
+                verb,
+                resourceAgent,
+                configuredDatum.datum().configJson(),
+                ScriptEnvironment.of(
+                        verb.word(),
+                        self,
+                        name.system(),
+                        configuredDatum.datum(),
+                        desiredState.view().epoch(),
+                        desiredState.plan().owners(name),
+                        desiredState.history().previousOwners(name)),
+                timeout,
+                urgent ? Comparators.min(answerLimit(), timeout) : timeout,
+                spec.supervision());
     }
 
     /** Ends an {@code alive} run early. */
@@ -135,6 +145,7 @@ final class ActiveRuns {
      */
     Optional<Action> hurry(Holding holding) {
         return Optional.ofNullable(runs.get(holding.run()))
+                .map(Active::run)
                 .filter(
                         run ->
                                 run.verb() == Verb.DOWN
@@ -143,13 +154,13 @@ final class ActiveRuns {
     }
 
     /** Removes a run that has ended. */
-    Run ended(long id) {
-        Run run = runs.remove(id);
-        if (run == null) {
+    Active ended(long id) {
+        Active ended = runs.remove(id);
+        if (ended == null) {
             throw new AssertionError("script run " + id + " ended, which was not on: " + runs);
         }
-        active.remove(new Kind(run.verb(), run.system()));
-        return run;
+        active.remove(new Kind(ended.run().verb(), ended.run().system(), ended.position()));
+        return ended;
     }
 
     boolean isEmpty() {

@@ -125,4 +125,12 @@ final class DesiredState {
     boolean isOutdated(ConfiguredDatum held) {
         return plan.isOutdated(held);
     }
+
+    /** Returns whether this is the job of a group that its datum has left. */
+    boolean isRegrouped(Holding holding) {
+        return holding.isGroupJob()
+                && plan.find(holding.name())
+                        .filter(placed -> placed.name().equals(holding.group()))
+                        .isEmpty();
+    }
 }

@@ -6,6 +6,7 @@ import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Step;
 import java.util.Optional;
 
 /** Event that a node takes. Events are records, so that they can be queued, logged and replayed. */
@@ -29,7 +30,7 @@ public sealed interface Event {
     record Reported(ImmutableList<Report> reports) implements Event {}
 
     /** A datum may be gone from this server: its driver ended, or released it. */
-    record Lost(String system, String datum, String reason) implements Report {}
+    record Lost(String system, String datum, Step step, String reason) implements Report {}
 
     /** Somebody else removed a held datum from this host. */
     record Removed(String system, String datum) implements Report {}
@@ -58,8 +59,11 @@ public sealed interface Event {
      */
     record Validated(long revision, ImmutableSortedSet<String> unusable) implements Report {}
 
-    /** A held datum does not work: its job has ended, or its check has failed. */
-    record Failed(String system, String datum, String reason) implements Report {}
+    /**
+     * A held datum does not work: its job has ended, or its check has failed. A check is about the
+     * scripts. A step that the system lacks stands for its first one.
+     */
+    record Failed(String system, String datum, Step step, String reason) implements Report {}
 
     /** These are now the followed paths whose leader is on this server. */
     record LocksChanged(ImmutableSortedSet<String> paths) implements Event {}

@@ -52,13 +52,13 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
     /** Time that the configuration allows for one run of its slowest script. */
     public static Duration longestRun(ClusterSpec document) {
         return document.systems().values().stream()
-                .map(SystemSpec::timeout)
+                .map(SystemSpec::totalTimeout)
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);
     }
 
     private static Duration timeoutOfOne(SystemSpec spec) {
-        Duration downAndAlive = spec.timeout().multipliedBy(2);
+        Duration downAndAlive = spec.totalTimeout().multipliedBy(2);
         Duration total = downAndAlive;
         for (int retry = 1; retry <= spec.retries(); retry++) {
             total = total.plus(new Backoff(spec.retryDelay()).after(retry)).plus(downAndAlive);

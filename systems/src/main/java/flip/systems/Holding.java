@@ -3,18 +3,23 @@ package flip.systems;
 import flip.membership.protocol.Moment;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * State of one datum on this server. At most one run of it is active: {@code down} never starts
- * while {@code alive} runs, nor the reverse. Only {@link Holdings} changes a holding.
+ * State of one step of a datum on this server. At most one run of it is active: {@code down} never
+ * starts while {@code alive} runs, nor the reverse. Only {@link Holdings} changes a holding.
  */
 final class Holding {
+    static final Comparator<Holding> ORDER =
+            Comparator.comparing(Holding::name).thenComparingInt(Holding::position);
+
     /** Meaning of the end of a run. */
     enum RunResult {
         /** The datum is held. */
@@ -40,6 +45,12 @@ final class Holding {
      */
     private final ArrayDeque<ConfiguredDatum> variants;
 
+    /** Index in the steps of its system. */
+    private final int position;
+
+    /** Group for which it is held. A datum that was only found here belongs to none. */
+    private DataGroupName group = new DataGroupName("", "");
+
     private HoldingState state;
     private boolean running;
     private long run;
@@ -62,19 +73,41 @@ final class Holding {
     private int downFailures;
     private String lastFailure = "";
 
-    private Holding(Collection<ConfiguredDatum> variants, HoldingState state) {
+    private Holding(Collection<ConfiguredDatum> variants, int position, HoldingState state) {
+        this.position = position;
         this.variants = new ArrayDeque<>(variants);
         this.state = state;
     }
 
     /** Makes a holding that an earlier incarnation may have left. */
-    static Holding leftBehind(List<ConfiguredDatum> variants) {
-        return new Holding(variants, HoldingState.UNKNOWN);
+    static Holding leftBehind(List<ConfiguredDatum> variants, int position) {
+        return new Holding(variants, position, HoldingState.UNKNOWN);
     }
 
     /** Makes a holding that is not held. */
-    static Holding down(ConfiguredDatum configuredDatum) {
-        return new Holding(List.of(configuredDatum), HoldingState.DOWN);
+    static Holding down(ConfiguredDatum configuredDatum, int position) {
+        return new Holding(List.of(configuredDatum), position, HoldingState.DOWN);
+    }
+
+    int position() {
+        return position;
+    }
+
+    ResourceAgent resourceAgent() {
+        return configuredDatum().spec().steps().get(position);
+    }
+
+    /** Returns whether this is the one job of its group. */
+    boolean isGroupJob() {
+        return configuredDatum().spec().isGroupJob(position);
+    }
+
+    DataGroupName group() {
+        return group;
+    }
+
+    void setGroup(DataGroupName name) {
+        group = name;
     }
 
     HoldingState state() {
@@ -320,15 +353,12 @@ final class Holding {
         };
     }
 
-    ReconcilerSnapshot.Entry copy(Rollbacks rollbacks) {
-        Optional<String> failure =
-                lastFailure.isEmpty() ? rollbacks.failure(name()) : Optional.of(lastFailure);
-        return new ReconcilerSnapshot.Entry(
-                configuredDatum(),
-                state,
-                isHeld(),
-                isAliveOrStarting(),
-                aliveFailures + downFailures,
-                failure);
+    int failures() {
+        return aliveFailures + downFailures;
+    }
+
+    /** Empty after a success. */
+    String lastFailure() {
+        return lastFailure;
     }
 }

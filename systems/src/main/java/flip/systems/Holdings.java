@@ -1,6 +1,8 @@
 package flip.systems;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
@@ -8,22 +10,30 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.PossibleHoldings;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Data that this server holds, or may hold. */
+/**
+ * Data that this server holds, or may hold. Each has a {@link Holding} for each of its steps. The
+ * job of a group is a step of one of its data.
+ */
 final class Holdings {
     /**
      * Most older configurations with data that are still held. A persistent state has room for one
@@ -31,10 +41,16 @@ final class Holdings {
      */
     static final int MAX_FORMER_CONFIGS = PossibleHoldings.MAX_PARTS / 2;
 
-    private final Map<DatumName, Holding> holdings = new TreeMap<>();
+    /**
+     * The steps of each datum, by position. Steps that have never begun may be missing at the end.
+     */
+    private final Map<DatumName, List<Holding>> holdings = new TreeMap<>();
+
+    /** Held jobs of groups. */
+    private final Map<DataGroupName, Holding> groupJobs = new TreeMap<>();
 
     /** Held data that must be released: {@code down} runs, or is due. */
-    private final NavigableMap<DatumName, Holding> toBeReleased = new TreeMap<>();
+    private final Set<Holding> toBeReleased = new TreeSet<>(Holding.ORDER);
 
     /** Ids of those data, in all systems. */
     private final Multiset<String> idsToBeReleased = TreeMultiset.create();
@@ -63,10 +79,11 @@ final class Holdings {
         // Without room, a later look at the host finds it.
         if (!isHeld(configuredDatum.name())
                 && configurationTexts.elementSet().size() < PossibleHoldings.MAX_PARTS - 2) {
-            Holding holding =
-                    find(configuredDatum.name()).orElseGet(() -> Holding.down(configuredDatum));
-            holding.found(configuredDatum);
-            add(holding);
+            for (int position = 0; position < configuredDatum.spec().steps().size(); position++) {
+                Holding holding = findOrAdd(configuredDatum, position);
+                holding.found(configuredDatum);
+                count(holding);
+            }
         }
     }
 
@@ -79,32 +96,42 @@ final class Holdings {
     }
 
     private void leftBehind(ConfiguredDatum configuredDatum) {
-        Holding known = holdings.get(configuredDatum.name());
-        if (known == null) {
-            add(Holding.leftBehind(List.of(configuredDatum)));
-        } else if (known.variants().stream()
-                .noneMatch(variant -> variant.releasesLike(configuredDatum))) {
-            // The file has changed since, so the datum may have been acquired in either way.
-            List<ConfiguredDatum> variants = new ArrayList<>(known.variants());
-            variants.add(configuredDatum);
-            uncount(known);
-            add(Holding.leftBehind(variants));
+        for (int position = 0; position < configuredDatum.spec().steps().size(); position++) {
+            Holding known = findOrAdd(configuredDatum, position);
+            // If the file has changed since, the datum may have been acquired in either way.
+            List<ConfiguredDatum> variants =
+                    new ArrayList<>(known.isHeld() ? known.variants() : List.of());
+            if (variants.stream().noneMatch(variant -> variant.releasesLike(configuredDatum))) {
+                variants.add(configuredDatum);
+                Holding holding = Holding.leftBehind(variants, position);
+                uncount(known);
+                steps(known.name()).set(position, holding);
+                count(holding);
+            }
         }
     }
 
-    private void add(Holding holding) {
-        holdings.put(holding.name(), holding);
-        count(holding);
+    private Holding findOrAdd(ConfiguredDatum configuredDatum, int position) {
+        List<Holding> steps =
+                holdings.computeIfAbsent(configuredDatum.name(), name -> new ArrayList<>(1));
+        while (steps.size() <= position) {
+            steps.add(Holding.down(configuredDatum, steps.size()));
+        }
+        return steps.get(position);
     }
 
     // Every change of a holding goes through these methods, which keep the indexes right.
 
     /** Notes the start of {@code alive}, under a lease until that moment. */
-    void startAlive(ConfiguredDatum configuredDatum, long run, Moment leaseUntil) {
-        Holding holding =
-                holdings.computeIfAbsent(
-                        configuredDatum.name(), name -> Holding.down(configuredDatum));
+    void startAlive(
+            DataGroupName group,
+            ConfiguredDatum configuredDatum,
+            int position,
+            long run,
+            Moment leaseUntil) {
+        Holding holding = findOrAdd(configuredDatum, position);
         uncount(holding);
+        holding.setGroup(group);
         holding.startAlive(configuredDatum, run, leaseUntil);
         count(holding);
     }
@@ -146,7 +173,7 @@ final class Holdings {
     void planned(Plan plan) {
         Set<String> kept = new TreeSet<>();
         if (!isRoomFor("")) {
-            holdings.values().stream()
+            all().stream()
                     .flatMap(holding -> holding.variants().stream())
                     .filter(
                             held ->
@@ -155,36 +182,41 @@ final class Holdings {
                                             .isEmpty())
                     .forEach(held -> kept.add(held.configurationText()));
         }
-        for (Holding holding : holdings.values()) {
+        for (Holding holding : all()) {
             if (holding.variants().stream()
                     .noneMatch(it -> kept.contains(it.configurationText()))) {
                 uncount(holding);
                 plan.configured(holding.name()).ifPresent(holding::configured);
                 count(holding);
             }
+            if (!holding.isGroupJob()) {
+                plan.find(holding.name()).map(PlacedGroup::name).ifPresent(holding::setGroup);
+            }
         }
     }
 
     /** Notes that all that is held now belongs to an incarnation that is over. */
     void endIncarnation() {
-        toBeReleased.values().forEach(Holding::endIncarnation);
+        toBeReleased.forEach(Holding::endIncarnation);
     }
 
     void forget(DatumName name) {
-        Holding gone = holdings.remove(name);
-        if (gone != null && gone.isHeld()) {
-            throw new AssertionError(name + " is forgotten while it is " + gone.state());
+        if (isHeld(name)) {
+            throw new AssertionError(name + " is forgotten while it is " + state(name));
         }
+        holdings.remove(name);
     }
 
     private void count(Holding holding) {
         if (holding.isHeld()) {
             holding.variants()
                     .forEach(variant -> configurationTexts.add(variant.configurationText()));
-            holding.variants()
-                    .forEach(variant -> resourceAgents.add(variant.spec().resourceAgent()));
+            holding.variants().forEach(variant -> resourceAgents.addAll(variant.spec().steps()));
+            if (holding.isGroupJob()) {
+                groupJobs.putIfAbsent(holding.group(), holding);
+            }
             if (!holding.isAliveOrStarting()) {
-                toBeReleased.put(holding.name(), holding);
+                toBeReleased.add(holding);
                 idsToBeReleased.add(holding.name().datum());
             }
         }
@@ -195,9 +227,10 @@ final class Holdings {
             holding.variants()
                     .forEach(variant -> configurationTexts.remove(variant.configurationText()));
             holding.variants()
-                    .forEach(variant -> resourceAgents.remove(variant.spec().resourceAgent()));
+                    .forEach(variant -> variant.spec().steps().forEach(resourceAgents::remove));
+            groupJobs.remove(holding.group(), holding);
             if (!holding.isAliveOrStarting()) {
-                toBeReleased.remove(holding.name());
+                toBeReleased.remove(holding);
                 idsToBeReleased.remove(holding.name().datum());
             }
         }
@@ -205,23 +238,125 @@ final class Holdings {
 
     // Questions.
 
-    Optional<Holding> find(DatumName name) {
-        return Optional.ofNullable(holdings.get(name));
+    /** The steps of a datum that have begun here, by position. */
+    List<Holding> steps(DatumName name) {
+        return holdings.getOrDefault(name, List.of());
     }
 
-    /** Returns whether the datum counts as held. One that has failed here does not. */
+    Optional<Holding> find(DatumName name, int position) {
+        List<Holding> steps = steps(name);
+        return position < steps.size() ? Optional.of(steps.get(position)) : Optional.empty();
+    }
+
+    /** Finds a step that is acquired. */
+    Optional<Holding> findAlive(DatumName name, int position) {
+        return find(name, position).filter(it -> it.state() == HoldingState.ALIVE);
+    }
+
+    /**
+     * Finds a step that is acquired, by its kind. A kind that the system lacks stands for its first
+     * step.
+     */
+    Optional<Holding> findAlive(DatumName name, Step step) {
+        return settings(name)
+                .map(it -> Iterables.indexOf(it.spec().steps(), tool -> tool.step() == step))
+                .flatMap(position -> findAlive(name, Math.max(0, position)));
+    }
+
+    /** Finds the job that is held for a group, beside its other steps. */
+    Optional<Holding> groupJob(DataGroupName group) {
+        return Optional.ofNullable(groupJobs.get(group));
+    }
+
+    /** Settings with which some steps of a datum are acquired, or being acquired. */
+    Optional<ConfiguredDatum> settings(DatumName name) {
+        for (Holding step : steps(name)) {
+            if (step.isAliveOrStarting()) {
+                return Optional.of(step.configuredDatum());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether any step of the datum counts as held. One that has failed here does not. */
     boolean isHeld(DatumName name) {
-        return find(name).filter(Holding::isHeld).isPresent();
+        return Iterables.any(steps(name), Holding::isHeld);
     }
 
+    /** State of a whole datum. It is alive only when all its steps are. */
     HoldingState state(DatumName name) {
-        Holding holding = holdings.get(name);
-        return holding == null ? HoldingState.DOWN : holding.state();
+        return stateOf(steps(name));
+    }
+
+    private HoldingState stateOf(List<Holding> steps) {
+        if (steps.isEmpty()) {
+            return HoldingState.DOWN;
+        }
+        Set<HoldingState> states = EnumSet.noneOf(HoldingState.class);
+        states.addAll(stepStates(steps).values());
+        // Former settings may have had more steps.
+        for (Holding step : steps) {
+            if (step.isHeld()) {
+                states.add(step.state());
+            }
+        }
+        if (states.size() == 1) {
+            return states.iterator().next();
+        }
+        if (states.contains(HoldingState.RELEASING) || states.contains(HoldingState.UNKNOWN)) {
+            return HoldingState.RELEASING;
+        }
+        return Iterables.any(steps, Holding::isHeld) ? HoldingState.ACQUIRING : HoldingState.FAILED;
+    }
+
+    private Map<Step, HoldingState> stepStates(List<Holding> steps) {
+        Holding first = steps.get(0);
+        SystemSpec spec = first.configuredDatum().spec();
+        Map<Step, HoldingState> states = new EnumMap<>(Step.class);
+        for (int position = 0; position < spec.steps().size(); position++) {
+            HoldingState state =
+                    position < steps.size() ? steps.get(position).state() : HoldingState.DOWN;
+            if (spec.isGroupJob(position) && first.isHeld()) {
+                state = groupJob(first.group()).map(Holding::state).orElse(state);
+            }
+            states.put(spec.steps().get(position).step(), state);
+        }
+        return states;
+    }
+
+    /** Copies each datum for the status. */
+    ImmutableList<ReconcilerSnapshot.Entry> copy(Rollbacks rollbacks) {
+        return holdings.values().stream()
+                .map(steps -> copy(steps, rollbacks))
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    private ReconcilerSnapshot.Entry copy(List<Holding> steps, Rollbacks rollbacks) {
+        ConfiguredDatum datum = steps.get(0).configuredDatum();
+        HoldingState state = stateOf(steps);
+        int failures = 0;
+        Optional<String> failure = rollbacks.failure(datum.name());
+        for (Holding step : steps) {
+            if (state != HoldingState.ALIVE && !step.lastFailure().isEmpty()) {
+                failures += step.failures();
+                failure = Optional.of(step.lastFailure());
+            }
+        }
+        return new ReconcilerSnapshot.Entry(
+                datum,
+                state,
+                Iterables.any(steps, Holding::isHeld),
+                Iterables.any(steps, Holding::isAliveOrStarting),
+                failures,
+                failure,
+                datum.spec().steps().size() == 1
+                        ? ImmutableSortedMap.of()
+                        : ImmutableSortedMap.copyOf(stepStates(steps)));
     }
 
     /** All holdings, in order. The list is a copy, so any may be forgotten meanwhile. */
     ImmutableList<Holding> all() {
-        return ImmutableList.copyOf(holdings.values());
+        return ImmutableList.copyOf(Iterables.concat(holdings.values()));
     }
 
     /**
@@ -229,7 +364,7 @@ final class Holdings {
      * with a fence never count so: a new incarnation would call that off.
      */
     boolean isEachReleaseFailing() {
-        return holdings.values().stream()
+        return all().stream()
                 .filter(Holding::isHeld)
                 .allMatch(
                         holding ->
@@ -250,12 +385,12 @@ final class Holdings {
      * Holdings that must be released, in order. The list is a copy, so any may change meanwhile.
      */
     ImmutableList<Holding> toBeReleased() {
-        return ImmutableList.copyOf(toBeReleased.values());
+        return ImmutableList.copyOf(toBeReleased);
     }
 
     /** Holdings whose release failed, and that nobody waits for. */
     Stream<Holding> stuck() {
-        return toBeReleased.values().stream().filter(Holding::isStuck);
+        return toBeReleased.stream().filter(Holding::isStuck);
     }
 
     boolean isAnythingToBeReleased() {
@@ -269,7 +404,8 @@ final class Holdings {
 
     /** Returns whether a datum with the same id, of another system, is being released here. */
     boolean isNamesakeBeingReleased(DatumName name) {
-        return idsToBeReleased.count(name.datum()) > (toBeReleased.containsKey(name) ? 1 : 0);
+        return idsToBeReleased.count(name.datum())
+                > steps(name).stream().filter(toBeReleased::contains).count();
     }
 
     /**
@@ -292,7 +428,7 @@ final class Holdings {
     /** Next moment at which a {@code down} is due again. */
     Moment wakeAt(Moment now) {
         Moment wake = Moment.FOREVER;
-        for (Holding holding : toBeReleased.values()) {
+        for (Holding holding : toBeReleased) {
             if (holding.dueAt().isAfter(now)) {
                 wake = Moment.earlier(wake, holding.dueAt());
             }

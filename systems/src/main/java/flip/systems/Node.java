@@ -451,7 +451,7 @@ public final class Node {
     public boolean isOutdated(DatumName name) {
         return reconciler
                 .holdings()
-                .find(name)
+                .find(name, 0)
                 .map(Holding::configuredDatum)
                 .filter(reconciler.desiredState()::isOutdated)
                 .isPresent();

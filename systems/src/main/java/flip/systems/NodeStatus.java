@@ -10,6 +10,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Map;
@@ -198,9 +199,14 @@ public record NodeStatus(
      * @param failures number of failed runs in a row
      * @param lastFailure reason of the last failure; empty after a success
      * @param outdated whether the datum is held with another tool or config than the one in force
+     * @param steps state of each step; empty if there is only one, or if the datum is not here
      */
     public record DatumStatus(
-            HoldingState state, int failures, Optional<String> lastFailure, boolean outdated) {}
+            HoldingState state,
+            int failures,
+            Optional<String> lastFailure,
+            boolean outdated,
+            ImmutableSortedMap<Step, HoldingState> steps) {}
 
     /** State of a datum between acquisition and release. */
     public enum HoldingState {

@@ -2,6 +2,7 @@ package flip.systems;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.MemberStatus;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.OverdueGroups;
@@ -36,7 +37,7 @@ final class OutageDetector {
     static final Duration GRACE = Duration.ofSeconds(2);
 
     private static final DatumStatus NOT_HELD =
-            new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
+            new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
 
     private final ServerId self;
     private final ReconcilerSnapshot snapshot;

@@ -110,7 +110,7 @@ final class PendingGroups {
         PlacedGroup placed = plan.groups().get(former.name());
         return placed != null
                 && placed.group().data().equals(former.group().data())
-                && placed.spec().resourceAgent().equals(former.spec().resourceAgent())
+                && placed.spec().steps().equals(former.spec().steps())
                 && placed.spec().supervision().equals(former.spec().supervision())
                 && placed.spec().servers().contains(self);
     }

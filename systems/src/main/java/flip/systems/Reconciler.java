@@ -166,22 +166,28 @@ final class Reconciler {
 
     /** Takes the outcome of a run. */
     void runEnded(Moment now, long id, RunOutcome runOutcome) {
-        Run run = runs.ended(id);
+        ActiveRuns.Active ended = runs.ended(id);
+        Run run = ended.run();
         if (!(runOutcome instanceof RunOutcome.Succeeded
                 || runOutcome instanceof RunOutcome.Unleased)) {
             lastWill.failed(run.resourceAgent());
         }
-        results.runEnded(now, run, runOutcome);
+        results.runEnded(now, run, ended.position(), runOutcome);
     }
 
     /** Takes what this host, or its operator, reports. Other events change nothing. */
     void reported(Moment now, Event event) {
         if (event instanceof Event.Lost lost) {
-            results.lost(now, new DatumName(lost.system(), lost.datum()), lost.reason());
+            results.lost(
+                    now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
         } else if (event instanceof Event.Removed removed) {
             results.removed(new DatumName(removed.system(), removed.datum()));
         } else if (event instanceof Event.Failed failed) {
-            results.failed(now, new DatumName(failed.system(), failed.datum()), failed.reason());
+            results.failed(
+                    now,
+                    new DatumName(failed.system(), failed.datum()),
+                    failed.step(),
+                    failed.reason());
         } else if (event instanceof Event.Validated validated && rollbacks.validated(validated)) {
             trigger.change();
         } else if (event instanceof Event.Found found) {
@@ -224,8 +230,7 @@ final class Reconciler {
     /** Takes the claim of a rival to a datum. */
     void contested(Moment now, Event.Contested claim, MembershipSnapshot snapshot) {
         DatumName name = new DatumName(claim.system(), claim.datum());
-        Optional<Holding> holding =
-                holdings.find(name).filter(found -> found.state() == HoldingState.ALIVE);
+        Optional<Holding> holding = holdings.findAlive(name, 0);
         if (holding.isEmpty()) {
             return;
         }
@@ -234,7 +239,7 @@ final class Reconciler {
         // A replicated datum is on every server, so another holder is no rival.
         if (spec.kind() != SystemSpec.Kind.REPLICATE
                 && conflictResolver.resolve(now, name, spec.conflict(), claim.rival(), leased)) {
-            holdings.release(now, holding.get());
+            releaser.release(now, name, 0);
             // A rival that took a part of a group takes the rest, too.
             desiredState.plan().find(name).ifPresent(placed -> releaser.release(now, placed));
             trigger.change();
@@ -319,15 +324,15 @@ final class Reconciler {
             pendingGroups.restartWaiting(now);
         }
         acquirer.repair(now, snapshot, isLiving(snapshot));
-        releaser.start(now, snapshot, releasingAll);
+        releaser.start(now, snapshot, releasingAll, leaving);
         if (all) {
             fences.update(now, desiredState.plan(), snapshot);
             acquirer.start(now, snapshot, isLiving(snapshot));
             actions.add(new Action.Await(pendingGroups.awaited()));
-            holdings.all().forEach(holding -> forgetOldFailure(now, holding));
+            holdings.all().forEach(holding -> forgetOldFailure(now, holding.name()));
         } else {
             acquirer.startNext(now, snapshot, isLiving(snapshot), ended);
-            ended.forEach(name -> holdings.find(name).ifPresent(it -> forgetOldFailure(now, it)));
+            ended.forEach(name -> forgetOldFailure(now, name));
         }
     }
 
@@ -336,18 +341,18 @@ final class Reconciler {
     }
 
     /** Forgets a datum that is not held, unless this server will try it again. */
-    private void forgetOldFailure(Moment now, Holding holding) {
-        if (!holding.isHeld() && !isToBeTriedAgain(now, holding)) {
-            holdings.forget(holding.name());
+    private void forgetOldFailure(Moment now, DatumName name) {
+        if (!holdings.isHeld(name) && !isToBeTriedAgain(now, name)) {
+            holdings.forget(name);
         }
     }
 
-    private boolean isToBeTriedAgain(Moment now, Holding holding) {
-        return holding.state() == HoldingState.FAILED
-                && (desiredState.isGivenHere(holding.name())
+    private boolean isToBeTriedAgain(Moment now, DatumName name) {
+        return holdings.state(name) == HoldingState.FAILED
+                && (desiredState.isGivenHere(name)
                         || desiredState
                                 .plan()
-                                .find(holding.name())
+                                .find(name)
                                 .filter(placed -> pendingGroups.isExcluded(now, placed))
                                 .isPresent());
     }

@@ -3,12 +3,14 @@ package flip.systems;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
@@ -34,17 +36,18 @@ record ReconcilerSnapshot(
         ImmutableList<Entry> holdings,
         ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaited,
         ImmutableSet<String> awaitingFence) {
-    /** Copy of a {@link Holding}. */
+    /** Copy of the holdings of one datum. */
     record Entry(
             ConfiguredDatum datum,
             NodeStatus.HoldingState state,
             boolean held,
             boolean aliveOrStarting,
             int failures,
-            Optional<String> lastFailure) {
+            Optional<String> lastFailure,
+            ImmutableSortedMap<Step, NodeStatus.HoldingState> steps) {
         DatumStatus status(Plan plan) {
             return new DatumStatus(
-                    state, failures, lastFailure, aliveOrStarting && plan.isOutdated(datum));
+                    state, failures, lastFailure, aliveOrStarting && plan.isOutdated(datum), steps);
         }
     }
 
@@ -57,9 +60,7 @@ record ReconcilerSnapshot(
                 plan,
                 desired.isPaused(),
                 desired.history().ownedSince(),
-                reconciler.holdings().all().stream()
-                        .map(it -> it.copy(reconciler.rollbacks()))
-                        .collect(ImmutableList.toImmutableList()),
+                reconciler.holdings().copy(reconciler.rollbacks()),
                 reconciler.pendingGroups().awaitedByGroup(),
                 plan.systems().values().stream()
                         .filter(spec -> !reconciler.fences().allow(spec))

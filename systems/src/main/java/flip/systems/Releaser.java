@@ -2,14 +2,25 @@ package flip.systems;
 
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
-/** Releases data that this server holds and must not hold. {@code down} runs until it succeeds. */
+/**
+ * Releases data that this server holds and must not hold. {@code down} runs until it succeeds.
+ *
+ * <p>The steps of a group end in reverse order while this server has a lease, because the next
+ * owner waits then (R11). Otherwise all end side by side (I3).
+ */
 final class Releaser {
     private final ServerId self;
     private final DesiredState desiredState;
@@ -65,17 +76,37 @@ final class Releaser {
             return false;
         }
         return !desiredState.isGivenHere(holding.name())
-                || (leased
-                        && desiredState.isOutdated(holding.configuredDatum())
-                        && rollbacks.mayUpdate(holding.name()));
+                || (leased && isOutdated(holding) && rollbacks.mayUpdate(holding.name()))
+                || desiredState.isRegrouped(holding);
+    }
+
+    private boolean isOutdated(Holding holding) {
+        ConfiguredDatum held = holding.configuredDatum();
+        return desiredState.isOutdated(held)
+                || (holding.isGroupJob()
+                        && desiredState
+                                .plan()
+                                .configured(held.name())
+                                .filter(held::runsLike)
+                                .isEmpty());
     }
 
     /** Marks the held data of a group for release. */
     void release(Moment now, PlacedGroup placed) {
-        for (ConfiguredDatum configuredDatum : placed.configuredData()) {
-            holdings.find(configuredDatum.name())
-                    .filter(Holding::isAliveOrStarting)
-                    .ifPresent(holding -> release(now, holding));
+        release(now, placed, 0);
+    }
+
+    /** Marks the steps of a group for release, from that position on. */
+    void release(Moment now, PlacedGroup placed, int from) {
+        placed.configuredData().forEach(datum -> release(now, datum.name(), from));
+    }
+
+    /** Marks the steps of a datum for release, from that position on. */
+    void release(Moment now, DatumName name, int from) {
+        for (Holding step : holdings.steps(name)) {
+            if (step.position() >= from && step.isAliveOrStarting()) {
+                release(now, step);
+            }
         }
     }
 
@@ -103,23 +134,69 @@ final class Releaser {
     }
 
     /** Starts every {@code down} that is due and has a free run. */
-    void start(Moment now, MembershipSnapshot snapshot, boolean all) {
+    void start(Moment now, MembershipSnapshot snapshot, boolean all, boolean leaving) {
         boolean entitled = snapshot.isLeased(now) && snapshot.isUp(self);
         if (desiredState.isPaused() && entitled && !all) {
             return; // I3: nobody takes over while this server has a lease, and has not settled.
         }
 
-        for (Holding holding : holdings.toBeReleased()) {
-            if (!holding.isDownDue(now)) {
+        List<Holding> due = holdings.toBeReleased();
+        Map<DataGroupName, Integer> lastSteps =
+                entitled && (leaving || !all) ? lastSteps(due) : Map.of();
+        for (Holding holding : due) {
+            if (!holding.isDownDue(now)
+                    || holding.position() < lastSteps.getOrDefault(holding.group(), 0)) {
                 continue; // First, because thousands may wait for their ends.
             }
             boolean urgent = isUrgent(holding, snapshot.isLeased(now));
             ConfiguredDatum datum = holding.configuredDatum();
-            if (urgent || runs.isRoomFor(Verb.DOWN, datum.spec())) {
-                long run = runs.start(Verb.DOWN, datum, urgent, now, snapshot, actions);
-                holdings.startDown(holding, run);
+            if (urgent || runs.isRoomFor(Verb.DOWN, datum.spec(), holding.position())) {
+                ReleaseReason reason = reason(holding, entitled && !all, leaving);
+                holdings.startDown(holding, runs.startDown(holding, reason, urgent, actions));
             }
         }
+    }
+
+    /**
+     * Position of the last step that each group must release. Leftovers delay nothing: another
+     * server may have them by now.
+     */
+    private static Map<DataGroupName, Integer> lastSteps(List<Holding> due) {
+        Map<DataGroupName, Integer> last = new TreeMap<>();
+        for (Holding holding : due) {
+            if (holding.position() > 0 && holding.isAcquiredHere()) {
+                last.merge(holding.group(), holding.position(), Math::max);
+            }
+        }
+        return last;
+    }
+
+    private ReleaseReason reason(Holding holding, boolean entitled, boolean leaving) {
+        if (!holding.isAcquiredHere()) {
+            return ReleaseReason.CLEANUP;
+        }
+        if (leaving) {
+            return ReleaseReason.STOPPED;
+        }
+        if (!entitled) {
+            return ReleaseReason.CUT_OFF;
+        }
+        Optional<PlacedGroup> placed = desiredState.plan().find(holding.name());
+        if (placed.isEmpty()) {
+            return ReleaseReason.REMOVED;
+        }
+        if (desiredState.isGivenHere(holding.name())) {
+            return isOutdated(holding) ? ReleaseReason.RECONFIGURED : ReleaseReason.FAILED;
+        }
+        View view = desiredState.view();
+        String system = holding.name().system();
+        if (view.isExcluded(self, system, placed.get().group().name())) {
+            return ReleaseReason.FAILED;
+        }
+        return switch (view.fitness(self, system)) {
+            case FIT, WAITING, FALLING -> ReleaseReason.MOVED;
+            case AVOIDED, RISING, UNFIT -> ReleaseReason.UNFIT;
+        };
     }
 
     /**

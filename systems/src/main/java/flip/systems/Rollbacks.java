@@ -6,6 +6,7 @@ import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.List;
@@ -80,7 +81,8 @@ final class Rollbacks {
             if (holding.state() == HoldingState.ALIVE
                     && desiredState.isOutdated(held)
                     && desiredState.isGivenHere(held.name())
-                    && !held.spec().supervision().run().isPresent()) {
+                    && holding.position() == 0
+                    && holding.resourceAgent().step() != Step.JOB) {
                 updates.putIfAbsent(held.name(), new Update(held, held, ""));
             }
         }
@@ -99,7 +101,7 @@ final class Rollbacks {
         resourceAgents =
                 formerSettings()
                         .filter(it -> desiredState.isGivenHere(it.name()))
-                        .map(it -> it.spec().resourceAgent())
+                        .flatMap(it -> it.spec().steps().stream())
                         .collect(ImmutableSet.toImmutableSet());
     }
 
@@ -158,7 +160,7 @@ final class Rollbacks {
     void acquired(PlacedGroup placed) {
         for (ConfiguredDatum datum : placed.configuredData()) {
             if (!isSkipped(datum.name())
-                    && holdings.find(datum.name())
+                    && holdings.find(datum.name(), 0)
                             .orElseThrow()
                             .configuredDatum()
                             .worksLike(datum)) {

@@ -2,6 +2,7 @@ package flip.systems;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
  * @param limit time after which the run is ended
  * @param answerLimit time that a driver has for its answer, before it is replaced and the next
  *     process is asked; equal to {@code limit} unless the run is urgent
+ * @param supervision of the configuration that the run belongs to; it has the command of a job
  */
 public record Run(
         long id,
@@ -29,7 +31,8 @@ public record Run(
         String configJson,
         ImmutableSortedMap<String, String> environment,
         Duration limit,
-        Duration answerLimit) {
+        Duration answerLimit,
+        Supervision supervision) {
     /** Configured name of the script, or of the driver. */
     public String script() {
         return resourceAgent.name(verb);
@@ -48,6 +51,7 @@ public record Run(
                 configJson,
                 ImmutableSortedMap.copyOfSorted(variables),
                 limit,
-                answerLimit);
+                answerLimit,
+                supervision);
     }
 }

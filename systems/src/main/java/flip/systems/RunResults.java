@@ -1,18 +1,18 @@
 package flip.systems;
 
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 import flip.membership.Notice;
 import flip.membership.protocol.Moment;
-import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Takes the end of a run, or the loss of a datum, and notes what that means for its group. */
 final class RunResults {
@@ -27,10 +27,10 @@ final class RunResults {
     private final Releaser releaser;
     private final ReconcileTrigger trigger;
     private final List<Action> actions;
-    private final Map<DatumName, Failures> failures = new TreeMap<>();
+    private final Table<DatumName, Integer, Failures> failures = TreeBasedTable.create();
 
     /**
-     * Failures of a datum after an {@code alive} that succeeded, under one version of the
+     * Failures of a step after an {@code alive} that succeeded, under one version of the
      * configuration.
      */
     private record Failures(int count, long version, Moment forgivenAt) {}
@@ -55,10 +55,10 @@ final class RunResults {
     }
 
     /** Takes the outcome of a run. */
-    void runEnded(Moment now, Run run, RunOutcome runOutcome) {
+    void runEnded(Moment now, Run run, int position, RunOutcome runOutcome) {
         DatumName name = new DatumName(run.system(), run.datum());
         Holding holding =
-                holdings.find(name)
+                holdings.find(name, position)
                         .orElseThrow(() -> new AssertionError("a run without a holding: " + run));
         Holding.RunResult result = holdings.ended(now, holding, run.verb(), runOutcome);
 
@@ -80,9 +80,15 @@ final class RunResults {
                 .find(name)
                 .ifPresent(placed -> runEnded(now, placed, holding, result, runOutcome.reason()));
         trigger.ended(name);
+        if (holding.isGroupJob() && desiredState.isRegrouped(holding)) {
+            trigger.change(); // Its former group waits for this.
+        }
     }
 
-    /** Notes what that means for the group. It is held completely, or not at all. */
+    /**
+     * Notes what that means for the group. Each step is held for all its data, or for none. A
+     * failure leaves earlier steps alone.
+     */
     private void runEnded(
             Moment now,
             PlacedGroup placed,
@@ -97,7 +103,8 @@ final class RunResults {
                 }
             }
             case NOT_ACQUIRED -> {
-                if (rollbacks.trySkip(holding.name())) {
+                if (!holding.isGroupJob() && rollbacks.trySkip(holding.name())) {
+                    releaser.release(now, holding.name(), 0);
                     publish(
                             new Notice.Told(
                                             Notice.Code.DATUM_FAILED,
@@ -117,11 +124,12 @@ final class RunResults {
                                                     + " goes back to its former settings, because the new ones fail")
                                     .with("system", placed.spec().name())
                                     .with("group", placed.group().name()));
+                    releaser.release(now, placed);
                 } else {
                     pendingGroups.failed(
                             now, placed, desiredState.history().previousOwners(holding.name()));
+                    releaser.release(now, placed, holding.position());
                 }
-                releaser.release(now, placed);
             }
             case UNLEASED -> {
                 pendingGroups.of(placed).unleased(holding.leasedUntil());
@@ -133,22 +141,25 @@ final class RunResults {
 
     /** Has a datum put back that somebody removed. */
     void removed(DatumName name) {
-        if (holdings.state(name) == HoldingState.ALIVE) {
+        Optional<Holding> first = holdings.findAlive(name, 0);
+        if (first.isPresent()) {
             publish(
                     new Notice.Told(
                                     Notice.Code.DATUM_LOST,
                                     name + " is lost: somebody else removed it")
                             .with("system", name.system())
                             .with("datum", name.datum()));
-            acquirer.requestRepair(name);
+            acquirer.requestRepair(first.get());
             trigger.ended(name);
         }
     }
 
-    /** Releases a datum that may be gone. The plan decides whether it is acquired again. */
-    void lost(Moment now, DatumName name, String reason) {
-        holdings.find(name)
-                .filter(holding -> holding.state() == HoldingState.ALIVE)
+    /**
+     * Releases a step that may be gone, and no other. The plan decides whether it is acquired
+     * again.
+     */
+    void lost(Moment now, DatumName name, Step step, String reason) {
+        holdings.findAlive(name, step)
                 .ifPresent(
                         holding -> {
                             publish(
@@ -163,28 +174,34 @@ final class RunResults {
     }
 
     /**
-     * Releases a datum that does not work. It is acquired again, and after too many failures by
+     * Releases a step that does not work. It is acquired again, and after too many failures by
      * another server.
      */
-    void failed(Moment now, DatumName name, String reason) {
+    void failed(Moment now, DatumName name, Step step, String reason) {
+        Holding holding = holdings.findAlive(name, step).orElse(null);
         Optional<PlacedGroup> placed = desiredState.plan().find(name);
-        if (holdings.state(name) != HoldingState.ALIVE || placed.isEmpty()) {
+        if (holding == null || placed.isEmpty()) {
             return;
         }
         SystemSpec spec = placed.get().spec();
         long version = desiredState.view().configVersion().version();
         failures.values().removeIf(it -> it.forgivenAt().isBefore(now) || it.version() != version);
-        int count = failures.getOrDefault(name, new Failures(0, version, now)).count() + 1;
+        int count =
+                failures.row(name)
+                                .getOrDefault(holding.position(), new Failures(0, version, now))
+                                .count()
+                        + 1;
         failures.put(
                 name,
+                holding.position(),
                 new Failures(
                         count,
                         version,
                         now.plus(RESET_AFTER)
                                 .plus(spec.supervision().checkInterval())
-                                .plus(spec.timeout())
+                                .plus(spec.totalTimeout())
                                 .plus(spec.retryDelay())));
-        boolean last = count > (spec.supervision().run().isPresent() ? spec.retries() : 1);
+        boolean last = count > (holding.resourceAgent().step() == Step.JOB ? spec.retries() : 1);
         pendingGroups.of(placed.get()).failedWhileHeld(now, count, last);
         publish(
                 new Notice.Told(
@@ -197,9 +214,14 @@ final class RunResults {
                                                 : "; it is started again"))
                         .with("system", name.system())
                         .with("datum", name.datum()));
-        Holding holding = holdings.find(name).orElseThrow();
         holding.failed(count, reason);
-        holdings.release(now, holding);
+        if (last) {
+            releaser.release(now, name, holding.position());
+        } else if (holding.resourceAgent().step() == Step.SCRIPTS && spec.steps().size() > 1) {
+            acquirer.requestRepair(holding); // A down would hurt the steps that go on.
+        } else {
+            holdings.release(now, holding);
+        }
         trigger.ended(name);
     }
 

@@ -22,6 +22,9 @@ public final class ScriptEnvironment {
      */
     public static final String LEASE_MILLIS = "FLIP_LEASE_MS";
 
+    /** Variable with the {@link ReleaseReason}. Only {@code down} gets it. */
+    public static final String REASON = "FLIP_REASON";
+
     private ScriptEnvironment() {}
 
     /**

@@ -123,6 +123,9 @@ final class Settlement {
             if (isInsideThePlan(holding)) {
                 continue;
             }
+            if (holding.isGroupJob()) { // Its datum may have left the group.
+                Optional.ofNullable(plan.groups().get(holding.group())).ifPresent(mark);
+            }
             Optional<PlacedGroup> placed = plan.find(holding.name());
             if (placed.isPresent()) {
                 mark.accept(placed.get());
@@ -153,7 +156,9 @@ final class Settlement {
     }
 
     private boolean isInsideThePlan(Holding holding) {
-        return !holding.isHeld() || holding.isStuck() || desiredState.isGivenHere(holding.name());
+        return !holding.isHeld()
+                || holding.isStuck()
+                || (desiredState.isGivenHere(holding.name()) && !desiredState.isRegrouped(holding));
     }
 
     /** Returns those of the data whose owners all have everything that this plan gives them. */

@@ -11,6 +11,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
@@ -151,9 +152,9 @@ class FitnessTest {
     void aDatumThatFailsTwiceGoesElsewhere() {
         start(Supervision.NONE);
 
-        tell("a", new Event.Failed("ip", "x", "not there"));
+        tell("a", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
         assertOn("a");
-        tell("a", new Event.Failed("ip", "x", "not there"));
+        tell("a", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
         assertOn("b");
     }
 

@@ -91,7 +91,7 @@ public final class Given {
                 kind,
                 ImmutableList.copyOf(groups),
                 servers.stream().map(Given::id).collect(ImmutableList.toImmutableList()),
-                new ResourceAgent.Scripts("ip_up", "ip_down"),
+                ImmutableList.of(new ResourceAgent.Scripts("ip_up", "ip_down")),
                 SystemSpec.NoQuorumPolicy.FREEZE,
                 SystemSpec.Conflict.YIELD,
                 Duration.ofSeconds(10),
@@ -147,7 +147,7 @@ public final class Given {
                 spec.kind(),
                 spec.groups(),
                 spec.servers(),
-                resourceAgent,
+                ImmutableList.of(resourceAgent),
                 policy,
                 conflict,
                 spec.timeout(),
@@ -196,7 +196,7 @@ public final class Given {
                         .map(Server::id)
                         .filter(spec.servers()::contains)
                         .collect(ImmutableList.toImmutableList()),
-                spec.resourceAgent(),
+                spec.steps(),
                 spec.policy(),
                 spec.conflict(),
                 spec.timeout(),
@@ -297,5 +297,23 @@ public final class Given {
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
                 false);
+    }
+
+    static SystemSpec withSteps(SystemSpec it, ResourceAgent... steps) {
+        return new SystemSpec(
+                it.name(),
+                it.kind(),
+                it.groups(),
+                it.servers(),
+                ImmutableList.copyOf(steps),
+                it.policy(),
+                it.conflict(),
+                it.timeout(),
+                it.retries(),
+                it.retryDelay(),
+                it.failureTimeout(),
+                it.handoverTimeout(),
+                it.parallel(),
+                it.supervision());
     }
 }

@@ -15,6 +15,7 @@ import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class LostDatumTest {
     private static final ClusterSpec CATALOG = clusterSpec(SERVERS, driven(SCRIPTS, "ip_driver"));
 
     private static List<String> loses(ReconcilerFixture stage, String datum) {
-        stage.reconciler.reported(stage.now(), new Event.Lost("ip", datum, "somebody took it"));
+        stage.reconciler.reported(
+                stage.now(), new Event.Lost("ip", datum, Step.DRIVER, "somebody took it"));
         return stage.reconcile();
     }
 

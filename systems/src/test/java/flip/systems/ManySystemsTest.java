@@ -7,6 +7,7 @@ import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +43,7 @@ class ManySystemsTest {
                 it.kind(),
                 it.groups(),
                 it.servers(),
-                it.resourceAgent(),
+                it.steps(),
                 it.policy(),
                 it.conflict(),
                 it.timeout(),
@@ -93,7 +94,7 @@ class ManySystemsTest {
             home.step(
                     new Event.Reported(
                             clusterSpec.systems().keySet().stream()
-                                    .map(it -> new Event.Failed(it, it, "not there"))
+                                    .map(it -> new Event.Failed(it, it, Step.SCRIPTS, "not there"))
                                     .collect(ImmutableList.toImmutableList())));
             all.passes(Duration.ofSeconds(5));
         }

@@ -2,6 +2,7 @@ package flip.systems;
 
 import static flip.systems.Given.at;
 import static flip.systems.Given.id;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
@@ -19,6 +20,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.Plan;
 import java.time.Duration;
@@ -52,7 +54,8 @@ final class ReconcilerFixture {
                     "",
                     ImmutableSortedMap.of(),
                     Duration.ZERO,
-                    Duration.ZERO);
+                    Duration.ZERO,
+                    Supervision.NONE);
 
     /** Grace period of the last cancelled run, or the limit of the last urgent one. */
     Duration lastLimit = Duration.ZERO;
@@ -68,6 +71,9 @@ final class ReconcilerFixture {
 
     /** Last report of a release that is not complete. */
     ReleaseProgress progress = ReleaseProgress.NONE;
+
+    /** Whether a run is called like "1 JOB", and not only by its datum. */
+    boolean namesSteps;
 
     private View view = View.NONE;
     private long known;
@@ -176,7 +182,7 @@ final class ReconcilerFixture {
     private Run running(Verb verb, String datum) {
         List<Run> runs =
                 on.values().stream()
-                        .filter(run -> run.verb() == verb && run.datum().equals(datum))
+                        .filter(run -> run.verb() == verb && subject(run).equals(datum))
                         .toList();
         if (runs.size() != 1) {
             throw new AssertionError(verb + " of " + datum + " does not run once: " + on);
@@ -242,11 +248,11 @@ final class ReconcilerFixture {
             Run run = start.run();
             on.put(run.id(), run);
             lastRun = run;
-            return run.verb().word() + " " + run.datum();
+            return run.verb().word() + " " + subject(run);
         }
         if (action instanceof Action.Cancel cancel) {
             lastLimit = cancel.grace();
-            return "cancel " + Objects.requireNonNull(on.get(cancel.run())).datum();
+            return "cancel " + subject(Objects.requireNonNull(on.get(cancel.run())));
         }
         if (action instanceof Action.Hurry hurry) {
             lastLimit = hurry.limit();
@@ -292,5 +298,9 @@ final class ReconcilerFixture {
 
     NodeStatus.HoldingState state(String datum) {
         return reconciler.holdings().state(new DatumName("ip", datum));
+    }
+
+    private String subject(Run run) {
+        return run.datum() + (namesSteps ? " " + run.resourceAgent().step() : "");
     }
 }

@@ -131,7 +131,8 @@ final class ReleaseRuns implements AutoCloseable {
                         configuredDatum.datum().configJson(),
                         ImmutableSortedMap.of(),
                         limit,
-                        limit),
+                        limit,
+                        system.supervision()),
                 runOutcome -> failure.complete(failure(runOutcome)),
                 lost -> {}); // This driver acquires nothing that it could lose.
         return failure.join();

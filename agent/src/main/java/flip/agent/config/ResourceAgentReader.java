@@ -101,30 +101,24 @@ public final class ResourceAgentReader {
         return CanonicalJson.merged(new Json.ObjectNode(position, ImmutableList.of(lease)), config);
     }
 
-    ResourceAgent read() {
+    /** Reads the steps. Without a driver or a job, the scripts are required. */
+    ImmutableList<ResourceAgent> read() {
+        ImmutableList.Builder<ResourceAgent> steps = ImmutableList.builder();
+        if (isDriver()) {
+            steps.add(driver());
+        }
+        if (fields.has("alive") || fields.has("down") || !(isDriver() || fields.has("run"))) {
+            steps.add(
+                    new ResourceAgent.Scripts(
+                            script("alive", "acquires"), script("down", "releases")));
+        }
         if (fields.has("run")) {
-            Stream.of("alive", "down", DRIVER)
-                    .filter(fields::has)
-                    .forEach(
-                            key ->
-                                    fields.refuse(
-                                            key,
-                                            "\"" + key + "\" and \"run\" cannot be used together",
-                                            "Remove one of them."));
-            return new ResourceAgent.Driver(ResourceAgent.JOBS);
+            steps.add(new ResourceAgent.Driver(ResourceAgent.JOBS));
         }
-        if (!isDriver()) {
-            return new ResourceAgent.Scripts(
-                    script("alive", "acquires"), script("down", "releases"));
-        }
-        for (String key : ImmutableList.of("alive", "down")) {
-            if (fields.has(key)) {
-                fields.refuse(
-                        key,
-                        "\"" + key + "\" and \"driver\" cannot be used together",
-                        "Remove one of them: a driver needs no scripts.");
-            }
-        }
+        return steps.build();
+    }
+
+    private ResourceAgent driver() {
         String plugin = fields.object().find(DRIVER).flatMap(Json::scalar).orElse("");
         if (plugin.matches(ResourceAgent.PLUGIN + "[\\w-]+")) {
             return new ResourceAgent.Scripts(plugin, plugin);

@@ -71,6 +71,7 @@ final class SupervisionReader {
                         program(fields, "change"),
                         fence(fencesItself),
                         fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
+                        Optional.empty(),
                         Optional.empty());
         return follow(kind).map(written::following).orElse(written);
     }

@@ -8,6 +8,7 @@ import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -241,7 +242,10 @@ final class Driver implements ResidentProgram {
         if (message instanceof DriverMessage.Failed failed) {
             node.accept(
                     new Event.Failed(
-                            failed.system(), failed.datum(), DriverMessage.shown(failed.reason())));
+                            failed.system(),
+                            failed.datum(),
+                            Step.ofDriver(name),
+                            DriverMessage.shown(failed.reason())));
             return true;
         }
         return message instanceof DriverMessage.Answer answer

@@ -6,6 +6,7 @@ import flip.systems.Event;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,7 +97,10 @@ final class DatumChecks {
         if (!outcome.reason().isEmpty() && checked(name, run).isPresent()) {
             node.submit(
                     new Event.Failed(
-                            name.system(), name.datum(), "its check says: " + outcome.reason()));
+                            name.system(),
+                            name.datum(),
+                            Step.SCRIPTS,
+                            "its check says: " + outcome.reason()));
         }
         plan(name, run);
     }

@@ -137,7 +137,13 @@ final class DriverAdapter {
         drivers.run(
                 run,
                 runOutcome -> ended.accept(run.id(), runOutcome),
-                reason -> lost.accept(new Event.Lost(run.system(), run.datum(), reason)));
+                reason ->
+                        lost.accept(
+                                new Event.Lost(
+                                        run.system(),
+                                        run.datum(),
+                                        run.resourceAgent().step(),
+                                        reason)));
     }
 
     /**

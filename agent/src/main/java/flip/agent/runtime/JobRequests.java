@@ -39,6 +39,7 @@ final class JobRequests {
                 json,
                 run.environment(),
                 limit,
-                run.answerLimit().equals(run.limit()) ? limit : run.answerLimit());
+                run.answerLimit().equals(run.limit()) ? limit : run.answerLimit(),
+                run.supervision());
     }
 }

@@ -10,10 +10,8 @@ import flip.systems.RunOutcome;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
-import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -61,8 +59,7 @@ final class RunDispatcher {
     }
 
     private void lookForProgram(Run run) {
-        Plan plan = loop.node().plan();
-        Supervision job = Objects.requireNonNull(plan.systems().get(run.system())).supervision();
+        Supervision job = run.supervision();
         Future<?> unused =
                 Threads.supplyAsync(() -> services.programs().find(job.run()))
                         .exceptionally(fault -> new Found.Missing(fault.toString()))

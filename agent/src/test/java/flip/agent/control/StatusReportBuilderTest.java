@@ -62,7 +62,9 @@ class StatusReportBuilderTest {
     private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
     private ImmutableList<ServerId> intended = ImmutableList.of(SELF);
     private ImmutableList<ServerId> releasing = ImmutableList.of();
-    private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty(), false);
+    private DatumStatus here =
+            new DatumStatus(
+                    HoldingState.ALIVE, 0, Optional.empty(), false, ImmutableSortedMap.of());
     private Optional<String> waitingFor = Optional.empty();
     private Optional<String> diskTrouble = Optional.empty();
 
@@ -323,7 +325,13 @@ class StatusReportBuilderTest {
     @Test
     void aDatumThatAnotherServerLacksIsNamedWithTheCause() {
         intended = ImmutableList.of(OTHER);
-        here = new DatumStatus(HoldingState.RELEASING, 0, Optional.empty(), false);
+        here =
+                new DatumStatus(
+                        HoldingState.RELEASING,
+                        0,
+                        Optional.empty(),
+                        false,
+                        ImmutableSortedMap.of());
         releasing = ImmutableList.of(SELF);
         told = ImmutableSet.of(Header.Problem.DATA_MISSING);
 
@@ -394,7 +402,13 @@ class StatusReportBuilderTest {
 
     @Test
     void aDatumThatIsNotWhereItShouldBeDegrades() {
-        here = new DatumStatus(HoldingState.ACQUIRING, 0, Optional.empty(), false);
+        here =
+                new DatumStatus(
+                        HoldingState.ACQUIRING,
+                        0,
+                        Optional.empty(),
+                        false,
+                        ImmutableSortedMap.of());
 
         assertThat(report().problems())
                 .extracting(Problem::message)
@@ -403,7 +417,9 @@ class StatusReportBuilderTest {
 
     @Test
     void aServerWithoutALeaseSaysWhyADatumIsNotHere() {
-        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false);
+        here =
+                new DatumStatus(
+                        HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
         leased = false;
         othersLeased = false;
 
@@ -414,7 +430,13 @@ class StatusReportBuilderTest {
 
     @Test
     void aScriptThatFailsDegradesWithItsReason() {
-        here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("exit code 3"), false);
+        here =
+                new DatumStatus(
+                        HoldingState.FAILED,
+                        2,
+                        Optional.of("exit code 3"),
+                        false,
+                        ImmutableSortedMap.of());
 
         assertThat(report().problems())
                 .extracting(Problem::message)

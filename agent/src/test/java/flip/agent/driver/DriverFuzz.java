@@ -10,6 +10,7 @@ import flip.agent.script.ProcessThreads;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -129,7 +130,8 @@ public final class DriverFuzz {
                             "{}",
                             ImmutableSortedMap.of(),
                             LONG,
-                            LONG);
+                            LONG,
+                            Supervision.NONE);
         }
 
         void askOf(Supervisor<Driver> driver) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +29,8 @@ class DriverHoldingsTest {
                         "{}",
                         ImmutableSortedMap.of(),
                         ANY,
-                        ANY);
+                        ANY,
+                        Supervision.NONE);
         DriverMessage.Answer ok = new DriverMessage.Answer(1, DriverMessage.Verdict.OK, "");
         held.outcome(run, ok, System.nanoTime(), reason -> lost.put(datum, reason));
     }

@@ -7,6 +7,7 @@ import flip.agent.driver.ResidentProgram.Demand;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,8 @@ class DriverTest {
                         "{}",
                         ImmutableSortedMap.of(),
                         LONG,
-                        LONG);
+                        LONG,
+                        Supervision.NONE);
         driver.run(run, ended -> told.add(ended.toString()), lost -> told.add(lost), now);
     }
 

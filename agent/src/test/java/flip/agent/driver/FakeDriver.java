@@ -8,6 +8,7 @@ import flip.agent.script.ScriptResolver;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,7 +124,8 @@ public final class FakeDriver implements AutoCloseable {
                 "{\"a\":1}",
                 ImmutableSortedMap.of(),
                 limit,
-                answerLimit);
+                answerLimit,
+                Supervision.NONE);
     }
 
     /** Nothing is taken without one. */

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.io.IOException;
 import java.time.Duration;
@@ -150,7 +151,8 @@ class FallbackReleaseTest {
                         "{}",
                         ImmutableSortedMap.of(),
                         LONG,
-                        LONG);
+                        LONG,
+                        Supervision.NONE);
         driver.run(
                 run,
                 outcome -> outcomes.add(datum + " " + outcome.getClass().getSimpleName()),

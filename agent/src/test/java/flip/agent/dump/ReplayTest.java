@@ -15,6 +15,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.LinkProbe;
 import flip.systems.RunOutcome;
+import flip.systems.catalog.Step;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,7 +67,7 @@ class ReplayTest {
         String hostile = "a\033[H\007\u009b\u202e";
         RecordedNode alone = new RecordedNode(stepRecorder, 17);
         alone.runs(SOME_STEPS);
-        alone.happens(new Event.Lost("s", "1", hostile));
+        alone.happens(new Event.Lost("s", "1", Step.DRIVER, hostile));
         Path file = dump(hostile);
 
         try (GZIPInputStream in = new GZIPInputStream(Files.newInputStream(file))) {
@@ -83,7 +84,7 @@ class ReplayTest {
         for (String reason : List.of(faces, "x" + faces, faces.substring(0, 1))) {
             RecordedNode alone = new RecordedNode(stepRecorder, 17);
             alone.runs(SOME_STEPS);
-            alone.happens(new Event.Lost("s", "1", reason));
+            alone.happens(new Event.Lost("s", "1", Step.DRIVER, reason));
             Path file = dump("why");
 
             assertThat(replay(file)).as("%s", told).isEqualTo(Verdict.EQUAL);
@@ -226,7 +227,7 @@ class ReplayTest {
                         new Event.RunEnded(9, new RunOutcome.NotStarted(text)),
                         new Event.RunEnded(9, new RunOutcome.Unleased(Duration.ZERO, text)),
                         new Event.RunEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
-                        new Event.Lost("a system", "", text),
+                        new Event.Lost("a system", "", Step.DRIVER, text),
                         new Event.Removed("a system", text),
                         new Event.LinksProbed(
                                 ImmutableList.of(
@@ -239,7 +240,7 @@ class ReplayTest {
                         new Event.Validated(3, ImmutableSortedSet.of("ip")),
                         new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
                         new Event.Found("a system", text),
-                        new Event.Failed("a system", "", text),
+                        new Event.Failed("a system", "", Step.SCRIPTS, text),
                         new Event.Propose(7, text),
                         new Event.ContactsFound(text),
                         new Event.Probed(text, -7, Optional.of(text)),

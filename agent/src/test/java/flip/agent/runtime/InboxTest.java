@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
 import flip.systems.Event;
 import flip.systems.RunOutcome;
+import flip.systems.catalog.Step;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.Future;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class InboxTest {
     private static final String NAME = "watched";
 
-    private static final Event.Lost LOST = new Event.Lost(NAME, "1", "gone");
+    private static final Event.Lost LOST = new Event.Lost(NAME, "1", Step.DRIVER, "gone");
     private static final Event.Checked UNFIT = new Event.Checked(NAME, Fitness.UNFIT, "refused");
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -44,7 +45,7 @@ class InboxTest {
     static List<Event> reports() {
         return List.of(
                 LOST,
-                new Event.Failed(NAME, "1", "ended"),
+                new Event.Failed(NAME, "1", Step.SCRIPTS, "ended"),
                 new Event.Found(NAME, "1"),
                 new Event.Contested(NAME, "1", "rival"),
                 new Event.Checked(NAME, Fitness.FIT, ""));

@@ -9,6 +9,7 @@ import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,8 @@ class SlowReleasesTest {
                         "{}",
                         ImmutableSortedMap.of(),
                         took,
-                        took));
+                        took,
+                        Supervision.NONE));
         releases.ended(1, new RunOutcome.Succeeded(took));
     }
 

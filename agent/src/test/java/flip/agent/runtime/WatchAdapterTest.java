@@ -14,6 +14,7 @@ import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +91,8 @@ class WatchAdapterTest {
                 ON_ETH0,
                 environment,
                 Duration.ofSeconds(1),
-                Duration.ofSeconds(1));
+                Duration.ofSeconds(1),
+                Supervision.NONE);
     }
 
     private void raises(String datum, ImmutableSortedMap<String, String> environment) {

@@ -10,6 +10,7 @@ import flip.membership.protocol.View;
 import flip.systems.Event;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -326,7 +327,11 @@ final class Chaos {
                 .map(Hold::datum)
                 .limit(random.nextInt(2))
                 .toList()
-                .forEach(it -> host.deliver(new Event.Failed(it.system(), it.datum(), "gone")));
+                .forEach(
+                        it ->
+                                host.deliver(
+                                        new Event.Failed(
+                                                it.system(), it.datum(), Step.SCRIPTS, "gone")));
     }
 
     private void reportStray(SimHost host) {

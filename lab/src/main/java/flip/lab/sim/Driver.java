@@ -10,6 +10,7 @@ import flip.systems.LastWillMessages;
 import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Verb;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -352,7 +353,8 @@ final class Driver {
 
     private void tellOfEnd(String reason) {
         for (DatumName datum : has.things()) {
-            agent.deliver(new Event.Lost(datum.system(), datum.datum(), reason));
+            agent.deliver(
+                    new Event.Lost(datum.system(), datum.datum(), Step.ofDriver(name), reason));
         }
         untold++;
         agent.deliver(new Event.DriverEnded(name));
@@ -402,7 +404,12 @@ final class Driver {
         }
         for (DatumName datum : due) {
             scripts.abort(run -> datum(run).equals(datum) && run.verb() == Verb.ALIVE);
-            agent.deliver(new Event.Lost(datum.system(), datum.datum(), "its lease has ended"));
+            agent.deliver(
+                    new Event.Lost(
+                            datum.system(),
+                            datum.datum(),
+                            Step.ofDriver(name),
+                            "its lease has ended"));
         }
         leases.lookLater();
     }

@@ -237,7 +237,7 @@ final class SimConfigCodec implements ClusterSpecReader {
                         .map(Server::id)
                         .filter(id -> carriers.contains(id.value()))
                         .collect(ImmutableList.toImmutableList()),
-                resourceAgent(words.get(12)),
+                ImmutableList.of(resourceAgent(words.get(12))),
                 SystemSpec.NoQuorumPolicy.valueOf(words.get(3)),
                 SystemSpec.Conflict.valueOf(words.get(10)),
                 millis(words, 4),

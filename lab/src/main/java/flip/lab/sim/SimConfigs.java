@@ -11,6 +11,7 @@ import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Small random changes of systems. */
@@ -57,7 +58,7 @@ final class SimConfigs {
                 it.kind(),
                 groups,
                 servers,
-                resourceAgent,
+                ImmutableList.of(resourceAgent),
                 it.policy(),
                 conflict,
                 it.timeout(),
@@ -142,6 +143,7 @@ final class SimConfigs {
                         it.change(),
                         new Program(ImmutableList.of("reset")),
                         timeout,
-                        it.follow()));
+                        it.follow(),
+                        Optional.empty()));
     }
 }

@@ -133,7 +133,7 @@ public final class Storm {
                         SystemSpec.Kind.SHARD,
                         ImmutableList.of(Swarm.group("x"), Swarm.group("y")),
                         ids.build(),
-                        SimConfigCodec.scripts(),
+                        ImmutableList.of(SimConfigCodec.scripts()),
                         SystemSpec.NoQuorumPolicy.FREEZE,
                         SystemSpec.Conflict.REPORT,
                         Duration.ofSeconds(5),

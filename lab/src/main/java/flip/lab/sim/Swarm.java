@@ -233,7 +233,7 @@ public record Swarm(
                 pattern.kind,
                 groups(pattern, 1 + random.nextInt(4)),
                 ImmutableList.copyOf(carriers),
-                SimConfigCodec.scripts(),
+                ImmutableList.of(SimConfigCodec.scripts()),
                 pattern.policy,
                 pattern.conflict,
                 Duration.ofMillis(2 * span),

@@ -10,6 +10,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.Event;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
 import java.util.Optional;
@@ -78,7 +79,7 @@ class InvariantExemptionsTest {
         SimHost owner = stage.host("a");
         owner.scripts().scriptBehavior(GOOD.withFaults(1, 0, 0));
         owner.drivers().all().forEach(it -> it.scriptBehavior(0, 0, true));
-        owner.deliver(new Event.Lost("lock", "x", "somebody took it"));
+        owner.deliver(new Event.Lost("lock", "x", Step.DRIVER, "somebody took it"));
         stage.until(() -> owner.scripts().isFailing(X));
         owner.scripts().scriptBehavior(GOOD);
         return stage;
@@ -179,7 +180,9 @@ class InvariantExemptionsTest {
                 stage.violatedBy(
                         () -> {
                             if (!overByThen) {
-                                owner.deliver(new Event.Lost("lock", "x", "somebody took it"));
+                                owner.deliver(
+                                        new Event.Lost(
+                                                "lock", "x", Step.DRIVER, "somebody took it"));
                                 stage.until(() -> owner.scripts().isFailing(X));
                                 owner.pause(false); // That is no excuse.
                             }

@@ -13,6 +13,7 @@ import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.Event;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -127,7 +128,8 @@ class MadeControlsTest {
                             ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
                             owner.scripts().scriptBehavior(good.withFaults(1, 0, 0));
                             owner.drivers().all().forEach(it -> it.scriptBehavior(0, 0, true));
-                            owner.deliver(new Event.Lost("lock", "x", "somebody took it"));
+                            owner.deliver(
+                                    new Event.Lost("lock", "x", Step.DRIVER, "somebody took it"));
                             stage.until(
                                     () -> owner.scripts().isFailing(new DatumName("lock", "x")));
                             stage.run(100); // Time enough to take the will back.

@@ -88,7 +88,7 @@ final class SimFixture {
                 SystemSpec.Kind.SHARD,
                 groups,
                 servers,
-                SimConfigCodec.scripts(),
+                ImmutableList.of(SimConfigCodec.scripts()),
                 policy,
                 SystemSpec.Conflict.YIELD,
                 Duration.ofSeconds(5),

@@ -6,6 +6,7 @@ import flip.membership.Rules;
 import flip.membership.protocol.Timing;
 import flip.systems.Event;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,7 +28,7 @@ class SimHurryTest {
         ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
         owner.scripts().scriptBehavior(good.withFaults(failures, hangs, 0));
         long before = owner.scripts().count();
-        owner.deliver(new Event.Lost("lock", "x", "somebody took it"));
+        owner.deliver(new Event.Lost("lock", "x", Step.DRIVER, "somebody took it"));
         stage.until(() -> owner.scripts().count() > before);
         owner.scripts().scriptBehavior(good);
     }

@@ -1,5 +1,8 @@
 package flip.systems.catalog;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * Datum with its system, as one configuration has them. A held datum is released with the tool that
  * acquired it, even if a newer configuration names another.
@@ -14,11 +17,19 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
         return new DatumName(spec.name(), datum.id());
     }
 
-    /** Returns whether both use the same tool with the same arguments. */
+    /**
+     * Returns whether both use the same tools with the same arguments. The command of a job beside
+     * other steps does not count: only the job restarts for it.
+     */
     public boolean worksLike(ConfiguredDatum other) {
-        return spec.resourceAgent().equals(other.spec.resourceAgent())
-                && spec.supervision().run().equals(other.spec.supervision().run())
+        return spec.steps().equals(other.spec.steps())
+                && (spec.steps().size() > 1 || runsLike(other))
                 && datum.equals(other.datum);
+    }
+
+    /** Returns whether both start the same job, or none. */
+    public boolean runsLike(ConfiguredDatum other) {
+        return spec.supervision().run().equals(other.spec.supervision().run());
     }
 
     /** Returns the same datum under a newer configuration that has it unchanged. */
@@ -28,7 +39,10 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
 
     /** Returns whether the other one releases the datum with the same tool and arguments. */
     public boolean releasesLike(ConfiguredDatum other) {
-        return spec.resourceAgent().releasesLike(other.spec.resourceAgent())
+        List<ResourceAgent> others = other.spec.steps();
+        return spec.steps().size() == others.size()
+                && IntStream.range(0, others.size())
+                        .allMatch(at -> spec.steps().get(at).releasesLike(others.get(at)))
                 && datum.equals(other.datum);
     }
 }

@@ -11,6 +11,9 @@ public sealed interface ResourceAgent {
     /** Configured name of the script, or of the driver. */
     String name(Verb verb);
 
+    /** The step that this tool carries out. */
+    Step step();
+
     /** Returns whether this tool can release what the other one acquired. */
     boolean releasesLike(ResourceAgent other);
 
@@ -21,6 +24,11 @@ public sealed interface ResourceAgent {
      * @param down name of the script that releases it
      */
     record Scripts(String alive, String down) implements ResourceAgent {
+        @Override
+        public Step step() {
+            return alive.startsWith(PLUGIN) ? Step.DRIVER : Step.SCRIPTS;
+        }
+
         @Override
         public String name(Verb verb) {
             return switch (verb) {
@@ -42,6 +50,11 @@ public sealed interface ResourceAgent {
      * @param named name of the driver, as configured
      */
     record Driver(String named) implements ResourceAgent {
+        @Override
+        public Step step() {
+            return Step.ofDriver(named);
+        }
+
         @Override
         public String name(Verb verb) {
             return named;

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  * @param fence makes sure that a server which was voted down is off
  * @param fenceTimeout longest wait for that
  * @param follow path of the election whose leader gets all data
+ * @param scriptTimeout time limit of {@code alive} and {@code down}, if it is not that of the
+ *     system
  */
 public record Supervision(
         ImmutableList<HealthCheck> health,
@@ -31,7 +33,8 @@ public record Supervision(
         Program change,
         Program fence,
         Duration fenceTimeout,
-        Optional<String> follow) {
+        Optional<String> follow,
+        Optional<Duration> scriptTimeout) {
     /** Failback that waits for an operator. */
     public static final Duration MANUAL = Duration.ofSeconds(-1);
 
@@ -56,6 +59,7 @@ public record Supervision(
                 Program.NONE,
                 fence,
                 Duration.ofSeconds(60),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -74,7 +78,8 @@ public record Supervision(
                 change,
                 fence,
                 fenceTimeout,
-                Optional.of(path));
+                Optional.of(path),
+                scriptTimeout);
     }
 
     /** All programs that are configured. */

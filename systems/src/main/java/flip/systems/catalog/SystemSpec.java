@@ -1,8 +1,10 @@
 package flip.systems.catalog;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -12,7 +14,7 @@ import java.util.Optional;
  * @param kind how the groups are placed
  * @param groups sorted by name
  * @param servers servers that may hold data of this system, by priority, then id
- * @param resourceAgent scripts or driver that acquire and release the data
+ * @param steps tools that acquire and release the data, in the order of {@link Step}
  * @param policy what a server without a lease does with its data
  * @param conflict what a server does when a rival claims a datum that it holds
  * @param timeout time limit of one run
@@ -29,7 +31,7 @@ public record SystemSpec(
         Kind kind,
         ImmutableList<DataGroup> groups,
         ImmutableList<ServerId> servers,
-        ResourceAgent resourceAgent,
+        ImmutableList<ResourceAgent> steps,
         NoQuorumPolicy policy,
         Conflict conflict,
         Duration timeout,
@@ -69,12 +71,41 @@ public record SystemSpec(
 
     public SystemSpec {
         groups = ImmutableList.sortedCopyOf(groups);
+        if (steps.isEmpty()
+                || !Comparators.isInStrictOrder(steps, Comparator.comparing(ResourceAgent::step))) {
+            throw new IllegalArgumentException(
+                    "the steps must be some of driver, scripts and job, in this order, not "
+                            + steps);
+        }
         if (parallel < 1) {
             throw new IllegalArgumentException("parallel must be at least 1, not " + parallel);
         }
         if (retries < 0) {
             throw new IllegalArgumentException("retries must not be negative, unlike " + retries);
         }
+    }
+
+    /** Tool of the first step. It puts the datum itself on the host, such as an address. */
+    public ResourceAgent resourceAgent() {
+        return steps.get(0);
+    }
+
+    /**
+     * Returns whether the step at this position is a job beside other steps. A group has only one
+     * such job.
+     */
+    public boolean isGroupJob(int position) {
+        return position > 0 && steps.get(position).step() == Step.JOB;
+    }
+
+    /** Time limit of one run of a step. */
+    public Duration timeout(Step step) {
+        return step == Step.SCRIPTS ? supervision.scriptTimeout().orElse(timeout) : timeout;
+    }
+
+    /** Time limit of one run of each step, one after the other. */
+    public Duration totalTimeout() {
+        return steps.stream().map(it -> timeout(it.step())).reduce(Duration.ZERO, Duration::plus);
     }
 
     /** Returns whether the data follow the leader of an election. */
@@ -123,7 +154,7 @@ public record SystemSpec(
                 kind,
                 others,
                 servers,
-                resourceAgent,
+                steps,
                 policy,
                 conflict,
                 timeout,

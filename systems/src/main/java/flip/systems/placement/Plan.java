@@ -87,7 +87,7 @@ public final class Plan {
                         .collect(ImmutableList.toImmutableList());
         resourceAgents =
                 ours.stream()
-                        .map(placed -> placed.spec().resourceAgent())
+                        .flatMap(placed -> placed.spec().steps().stream())
                         .collect(ImmutableSet.toImmutableSet());
     }
 
