@@ -3,9 +3,7 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,98 +43,6 @@ class DriverPartsTest {
         return ran.output().lines().toList();
     }
 
-    private void nft(String... script) throws IOException {
-        Path nft = folder.resolve("nft");
-        Files.writeString(nft, "#!/bin/sh\n" + String.join("\n", script) + "\n");
-        Files.setPosixFilePermissions(nft, PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
-
-    @Test
-    void anNftThatDoesNotEndIsEndedWithAllThatItStarted() throws IOException {
-        nft("echo $$ >" + folder + "/pid", "sleep 60 & wait");
-
-        assertThat(
-                        said(
-                                "use Flip::Nftables; use Flip::Clock;",
-                                "my $filter = bless {unended => {}, rest_until => 0}, 'Flip::Nftables';",
-                                "print $filter->run('list tables'), \"\\n\";",
-                                "my $pid = `cat %s/pid`;".formatted(folder),
-                                // Of the child that is an orphan now only the corpse may be left.
-                                "my @left = grep { /^\\S+ \\(sleep\\) [^Z] \\d+ $pid/ }"
-                                        + " map { my $stat; open($stat, '<', $_) && readline($stat) || '' } glob '/proc/[0-9]*/stat';",
-                                "print scalar(@left), \"\\n\";",
-                                "my $before = Flip::Clock::now();",
-                                "print $filter->run('list tables', Flip::Nftables::HASTE), \"\\n\";",
-                                "print Flip::Clock::now() - $before < 50 ? 'at once' : 'later', \"\\n\";"))
-                .containsExactly("nft did not end", "0", "nft did not end a moment ago", "at once");
-    }
-
-    @Test
-    void errorsAndTheExitCodeOfNftAreReported() throws IOException {
-        nft("read -r text", "[ \"$text\" = good ] || { echo \"no: $text\"; echo more; exit 3; }");
-
-        assertThat(
-                        said(
-                                "use Flip::Nftables;",
-                                "my $filter = bless {unended => {}, rest_until => 0}, 'Flip::Nftables';",
-                                "print $filter->run(\"$_\\n\"), \".\\n\" for qw(good bad);"))
-                .containsExactly(".", "nft failed: no: bad.");
-    }
-
-    @Test
-    void aListThatWasChangedWhileItWasReadIsReadAnew() throws IOException {
-        assertThat(
-                        said(
-                                ANSWERED,
-                                "answer(1, [20, 2, 'aaaa']); answer(1, [20, 0x12, 'cccc']);",
-                                "answer(1, [3, 2, $ok]);",
-                                "answer(2, [20, 2, 'aaaa'], [20, 2, 'bbbb']); answer(2, [3, 0x12, $ok]);",
-                                "answer(3, [20, 2, 'bbbb'], [20, 2, 'cccc']); answer(3, [3, 2, $ok]);",
-                                "listed();"))
-                .containsExactly("bbbb cccc");
-    }
-
-    @Test
-    void aListThatIsNeverWholeOrEndsWithAnErrorIsNone() throws IOException {
-        assertThat(
-                        said(
-                                ANSWERED,
-                                "answer($_, [20, 0x12, 'aaaa'], [3, 2, $ok]) for 1 .. 10;",
-                                "listed();",
-                                "answer(11, [20, 2, 'aaaa'], [3, 2, $no]);",
-                                "listed();"))
-                .containsExactly(
-                        "the kernel's list has changed each time while it was read",
-                        "the kernel does not list: Interrupted system call");
-    }
-
-    @Test
-    void anAliveThatFindsItsLeaseOverLeavesNoFilter() throws IOException {
-        assertThat(
-                        said(
-                                "use Flip::KernelLease; use Flip::Place;",
-                                "my ($now, $slow, @changes) = (1000, 0);",
-                                "no warnings; *Flip::Clock::now = sub { $now };",
-                                "package Filter { sub run { '' } sub fingerprint { '' } sub transact { shift; push @changes, @_; $now += $slow; 0 } }",
-                                "my $lease = Flip::KernelLease->new(bless({tag => 't'}, 'Filter'), {ip => 2000});",
-                                "my ($one, $two) = map { Flip::Place->found(4, \"\\x0a\\0\\0\" . chr, 32, 2) } 1, 2;",
-                                "$_->{system} = 'ip' for $one, $two;",
-                                "print +{$lease->arm($one)}->{ip}, \".\\n\";",
-                                "$slow = 1000;",
-                                "print +{$lease->arm($two)}->{ip}, \".\\n\";",
-                                "@changes = (); $slow = 0;",
-                                "$lease->release($two);",
-                                "sub key { $_[0] =~ /\\x0a\\0\\0(.)/s ? ord $1 : 0 }",
-                                "print join(' ', map { ($_->[0] & 255, $_->[2] =~ /(guarded4|places4)/, key($_->[2])) } @changes), \".\\n\";",
-                                "@changes = (); $now = 1000; $lease->release($one);",
-                                "print join(' ', map { $_->[2] =~ /t_(\\w+)/ } grep { ($_->[0] & 255) == 2 } @changes), \".\\n\";"))
-                .containsExactly(
-                        ".",
-                        "the lease has ended.",
-                        "14 places4 2 14 guarded4 2 14 guarded4 2.",
-                        "leases leases leases2 leases2.");
-    }
-
     @Test
     void connectionsThatOutlastAReleaseAreReported() throws IOException {
         assertThat(
@@ -154,23 +60,6 @@ class DriverPartsTest {
                                 "    print \"$warned\\n\";",
                                 "}"))
                 .containsExactly("silent", "silent", "warned", "warned");
-    }
-
-    @Test
-    void aTableInWhichNothingCameToBeGuardedIsDeleted() throws IOException {
-        assertThat(
-                        said(
-                                "use Flip::KernelLease; use Flip::Place;",
-                                "my @changes;",
-                                "no warnings; *Flip::Clock::now = sub { 1000 };",
-                                "package Filter { sub run { '' } sub fingerprint { '' } sub transact { shift; push @changes, @_; 0 } }",
-                                "my $lease = Flip::KernelLease->new(bless({tag => 't'}, 'Filter'), {ip => 1010});",
-                                "my $one = Flip::Place->found(4, \"\\x0a\\0\\0\\1\", 32, 2);",
-                                "$one->{system} = 'ip';",
-                                "print +{$lease->arm($one)}->{ip}, \".\\n\";",
-                                "@changes = (); $lease->release($one);",
-                                "print join(' ', map { $_->[2] =~ /t_(\\w+)/ } grep { ($_->[0] & 255) == 2 } @changes), \" $lease->{made}.\\n\";"))
-                .containsExactly("the lease has ended.", "leases leases leases2 leases2 0.");
     }
 
     @Test

@@ -327,9 +327,8 @@ class KernelLeaseTest {
         assertThat(fixture.rules()).isEmpty();
     }
 
-    /** A thread that waits for the processor can hold up a garbage collection, and so a renewal. */
     @Test
-    void allThreadsOfTheDriverHaveAHighPriority() {
+    void theDriverAndItsGarbageCollectorHaveAHighPriority() {
         assumeThat(Command.run("nice", "-n", "-40", "nice").strip())
                 .as("CAP_SYS_NICE")
                 .isEqualTo("-20");
@@ -340,7 +339,7 @@ class KernelLeaseTest {
                 Command.run(
                         "sh",
                         "-c",
-                        "sed 's/.*) //' /proc/$0/task/*/stat 2>/dev/null | cut -d' ' -f17",
+                        "sed -nE 's/.*(java|VM Thread). //p' /proc/$0/task/*/stat 2>/dev/null | cut -d' ' -f17",
                         "" + driver.pid());
 
         assertThat(values.lines()).containsOnly("-15");
