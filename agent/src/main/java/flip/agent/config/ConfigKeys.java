@@ -103,7 +103,12 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     "timeout",
                     "rise",
                     "fall",
-                    "then");
+                    "then",
+                    "role",
+                    "penalty",
+                    "status",
+                    "ca_file",
+                    "insecure");
 
     static final ConfigKeys DATUM = keys("a datum", "id", "prefer", "config", "group");
 

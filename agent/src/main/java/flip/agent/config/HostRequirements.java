@@ -63,6 +63,15 @@ public final class HostRequirements {
             whyNot.apply(Kind.COMMAND, SupervisionReader.program(value).name())
                     .ifPresent(why -> problems.error(value.position(), why, ""));
         }
+        for (Json value : SupervisionReader.checkValues(system, "ca_file")) {
+            String path = value.scalar().orElse("");
+            if (Files.notExists(Path.of(path)) || Files.isDirectory(Path.of(path))) {
+                problems.error(
+                        value.position(),
+                        "this host has no file " + path,
+                        "Copy the certificate of the CA there, in PEM format.");
+            }
+        }
         for (Kind kind : List.of(Kind.INTERFACE, Kind.PLUGIN)) {
             for (Json value : SupervisionReader.checks(system, kind)) {
                 value.scalar()

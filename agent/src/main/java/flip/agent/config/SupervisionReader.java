@@ -163,13 +163,13 @@ final class SupervisionReader {
         ImmutableList.Builder<HealthCheck> checks = ImmutableList.builder();
         for (Json item : items) {
             JsonFields.of(item, ConfigKeys.HEALTH_CHECK, fields.problems())
-                    .flatMap(SupervisionReader::check)
+                    .flatMap(this::check)
                     .ifPresent(checks::add);
         }
         return checks.build();
     }
 
-    private static Optional<HealthCheck> check(JsonFields check) {
+    private Optional<HealthCheck> check(JsonFields check) {
         List<Kind> kinds = Arrays.stream(Kind.values()).filter(it -> check.has(it.key())).toList();
         if (kinds.size() != 1) {
             check.problems()
@@ -206,11 +206,46 @@ final class SupervisionReader {
                         timeout,
                         check.whole("rise", 1, 1000).orElse(2L).intValue(),
                         check.whole("fall", 1, 1000).orElse(3L).intValue(),
-                        check.choice(
-                                        "then",
-                                        ImmutableMap.of(
-                                                "release", Fitness.UNFIT, "avoid", Fitness.AVOIDED))
-                                .orElse(Fitness.UNFIT)));
+                        failure(check),
+                        role(check),
+                        check.whole("penalty", 1, HealthCheck.MAX_PENALTY).orElse(0L).intValue(),
+                        HttpOptionsReader.read(check)));
+    }
+
+    private static Fitness failure(JsonFields check) {
+        Fitness failure =
+                check.choice(
+                                "then",
+                                ImmutableMap.of("release", Fitness.UNFIT, "avoid", Fitness.AVOIDED))
+                        .orElse(check.has("penalty") ? Fitness.AVOIDED : Fitness.UNFIT);
+        if (check.has("penalty") && failure == Fitness.UNFIT) {
+            check.refuse(
+                    "then",
+                    "a check with a penalty makes a server avoided, not unfit",
+                    "Remove \"then\" or \"penalty\".");
+        }
+        return failure;
+    }
+
+    private boolean role(JsonFields check) {
+        if (!check.flag("role").orElse(false)) {
+            return false;
+        }
+        for (String key : List.of("then", "penalty")) {
+            if (check.has(key)) {
+                check.refuse(
+                        key,
+                        "a server whose role check fails is a standby, and holds nothing",
+                        "Remove \"" + key + "\" or \"role\".");
+            }
+        }
+        if (fields.has("follow")) {
+            check.refuse(
+                    "role",
+                    "data cannot follow both an election and a role check",
+                    "Remove \"follow\" or \"role\".");
+        }
+        return true;
     }
 
     private static String target(JsonFields check, Kind kind) {
@@ -308,11 +343,14 @@ final class SupervisionReader {
 
     /** The targets of the health checks of one kind. */
     static List<Json> checks(Json.ObjectNode system, Kind kind) {
+        return checkValues(system, kind.key());
+    }
+
+    /** The values of one key in all health checks. */
+    static List<Json> checkValues(Json.ObjectNode system, String key) {
         List<Json> values = new ArrayList<>();
         for (Json check : system.items("health")) {
-            check.as(Json.ObjectNode.class)
-                    .flatMap(it -> it.find(kind.key()))
-                    .ifPresent(values::add);
+            check.as(Json.ObjectNode.class).flatMap(it -> it.find(key)).ifPresent(values::add);
         }
         return values;
     }

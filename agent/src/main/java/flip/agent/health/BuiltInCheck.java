@@ -33,7 +33,7 @@ final class BuiltInCheck {
         String target = check.target();
         try {
             return switch (check.kind()) {
-                case HTTP -> HttpGet.failure(URI.create(target));
+                case HTTP -> HttpGet.failure(URI.create(target), check.http());
                 case TCP -> tcp(URI.create("tcp://" + target));
                 case PROCESS -> unless(isRunning(), "no such process runs");
                 case PING ->

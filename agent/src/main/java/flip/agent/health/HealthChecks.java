@@ -74,7 +74,7 @@ public final class HealthChecks {
     private Supplier<Optional<String>> attempt(Key key) {
         HealthCheck check = key.check();
         if (isHttps(key)) {
-            return () -> https.failure(check.target(), check.timeout());
+            return () -> https.failure(check.target(), check.http(), check.timeout());
         }
         return switch (check.kind()) {
             case COMMAND -> () -> command(key);

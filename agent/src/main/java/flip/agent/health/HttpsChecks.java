@@ -5,6 +5,7 @@ import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import flip.agent.os.ProcessLauncher;
 import flip.agent.os.Threads;
+import flip.systems.catalog.HttpOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -72,9 +73,9 @@ final class HttpsChecks {
     }
 
     /** Returns why a check fails; empty if it passes. An interrupt does not end the wait. */
-    Optional<String> failure(String url, Duration timeout) {
+    Optional<String> failure(String url, HttpOptions options, Duration timeout) {
         return present()
-                .map(it -> it.ask(ids.incrementAndGet(), url, timeout))
+                .map(it -> it.ask(ids.incrementAndGet(), url, options, timeout))
                 .orElse(Optional.of(ENDED));
     }
 
@@ -108,11 +109,11 @@ final class HttpsChecks {
             owed.put(HttpsWorker.READY, ready);
         }
 
-        Optional<String> ask(long id, String url, Duration timeout) {
+        Optional<String> ask(long id, String url, HttpOptions options, Duration timeout) {
             CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
             owed.put(id, answer);
             try {
-                String line = id + " " + timeout.toMillis() + " " + url + "\n";
+                String line = HttpsWorker.request(id, url, options, timeout);
                 process.getOutputStream().write(line.getBytes(StandardCharsets.UTF_8));
                 process.getOutputStream().flush();
                 return ended ? Optional.of(ENDED) : await(answer, timeout.plus(TIMEOUT));

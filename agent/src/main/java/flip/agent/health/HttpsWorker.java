@@ -1,9 +1,12 @@
 package flip.agent.health;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
+import flip.systems.catalog.HttpOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -20,9 +23,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The program that {@link HttpsChecks} starts. It reads lines {@code ID MILLISECONDS URL}, and
- * answers each with {@code ID REASON}. The reason is empty if the check passes. It ends with its
- * input.
+ * The program that {@link HttpsChecks} starts. It reads the lines of {@link #request}, and answers
+ * each with {@code ID REASON}. The reason is empty if the check passes. It ends with its input.
  */
 final class HttpsWorker {
     /** Id of the first answer, which says that the program is ready. */
@@ -32,17 +34,43 @@ final class HttpsWorker {
 
     private HttpsWorker() {}
 
+    /** Returns the line that asks for one try. Only its last field may have blanks. */
+    static String request(long id, String url, HttpOptions options, Duration timeout) {
+        String statuses = Joiner.on(',').join(options.statuses());
+        return Joiner.on(' ')
+                        .join(
+                                id,
+                                timeout.toMillis(),
+                                url,
+                                statuses,
+                                options.insecure(),
+                                options.caFile())
+                + "\n";
+    }
+
+    private static HttpOptions options(List<String> request) {
+        ImmutableList<Integer> statuses =
+                Splitter.on(',')
+                        .omitEmptyStrings()
+                        .splitToStream(request.get(3))
+                        .map(Integer::valueOf)
+                        .collect(ImmutableList.toImmutableList());
+        return new HttpOptions(statuses, request.get(5), Boolean.parseBoolean(request.get(4)));
+    }
+
     public static void main(String[] arguments) throws IOException {
         Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> end(fault));
         answer(String.valueOf(READY), warmUp());
         BufferedReader input =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            List<String> words = Splitter.on(' ').limit(3).splitToList(line);
+            List<String> words = Splitter.on(' ').limit(6).splitToList(line);
             Duration timeout = Duration.ofMillis(Long.parseLong(words.get(1)));
             Threads.POOL.execute(
                     () -> {
-                        answer(words.get(0), failure(URI.create(words.get(2)), timeout));
+                        answer(
+                                words.get(0),
+                                failure(URI.create(words.get(2)), options(words), timeout));
                         endIfFull();
                     });
         }
@@ -64,10 +92,10 @@ final class HttpsWorker {
         }
     }
 
-    private static Optional<String> failure(URI url, Duration timeout) {
+    private static Optional<String> failure(URI url, HttpOptions options, Duration timeout) {
         Future<?> alarm = Threads.schedule(timeout, Thread.currentThread()::interrupt);
         try {
-            return HttpGet.failure(url);
+            return HttpGet.failure(url, options);
         } catch (IOException | RuntimeException e) { // Java's parsers throw both.
             return Optional.of(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         } catch (OutOfMemoryError | StackOverflowError e) {

@@ -2,6 +2,10 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Fitness;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.HttpOptions;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
 import java.util.List;
@@ -140,5 +144,55 @@ class SystemsReaderTest {
                                         DRIVER
                                                 + ", 'health': [{'http': 'http://10.0.0.11/10.0.0.1'}]")))
                 .isEmpty();
+    }
+
+    @Test
+    void aCheckMayHaveARoleOrAPenaltyAndOptionsForHttp() {
+        String role = "{'http': 'https://db/', 'role': true, 'status': 200, 'ca_file': '/ca'}";
+        String light =
+                "{'http': 'https://db/', 'penalty': 7, 'status': [204, 429], 'insecure': true}";
+
+        List<HealthCheck> checks =
+                system(file(DRIVER + ", 'health': [" + role + ", " + light + "]"))
+                        .supervision()
+                        .health();
+
+        assertThat(checks).extracting(HealthCheck::role).containsExactly(true, false);
+        assertThat(checks).extracting(HealthCheck::penalty).containsExactly(0, 7);
+        assertThat(checks.get(1).failure()).isEqualTo(Fitness.AVOIDED);
+        assertThat(checks)
+                .extracting(HealthCheck::http)
+                .containsExactly(
+                        new HttpOptions(ImmutableList.of(200), "/ca", false),
+                        new HttpOptions(ImmutableList.of(204, 429), "", true));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+                    'file': '/x', 'penalty': 0                              | from 1 to 1000
+                    'file': '/x', 'penalty': 1, 'then': 'release'           | avoided, not unfit
+                    'file': '/x', 'role': true, 'penalty': 1                | is a standby
+                    'file': '/x', 'role': true, 'then': 'avoid'             | is a standby
+                    'file': '/x', 'status': 200                             | "http" check only
+                    'http': 'http://x/', 'status': [200, 99]                | to 599, not 99
+                    'http': 'http://x/', 'status': []                       | from 100 to 599
+                    'http': 'http://x/', 'insecure': true                   | with https only
+                    'http': 'https://x/', 'ca_file': 'ca.pem'               | an absolute path
+                    'http': 'https://x/', 'ca_file': '/c', 'insecure': true | would mean nothing
+                    """)
+    void keysThatDoNotFitACheckAreRefused(String check, String error) {
+        assertThat(Fixtures.problems(file(DRIVER + ", 'health': [{" + check + "}]")))
+                .contains("error: ", error);
+    }
+
+    @Test
+    void aFollowerHasNoRoleCheck() {
+        String keys = ", 'follow': '/db', 'health': [{'file': '/x', 'role': true}]";
+
+        assertThat(Fixtures.problems(file(DRIVER + keys))).contains("both an election and a role");
     }
 }

@@ -2,6 +2,7 @@ package flip.agent.health;
 
 import flip.agent.fuzz.Limits;
 import flip.agent.os.Threads;
+import flip.systems.catalog.HttpOptions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -51,7 +52,9 @@ public final class CheckFuzz {
     private static Optional<String> failure(String scheme, byte[] answer) throws IOException {
         CompletableFuture<Boolean> answered = Threads.supplyAsync(() -> isAnswered(answer));
         try {
-            return HttpGet.failure(URI.create(scheme + "://127.0.0.1:" + TARGET.getLocalPort()));
+            return HttpGet.failure(
+                    URI.create(scheme + "://127.0.0.1:" + TARGET.getLocalPort()),
+                    HttpOptions.DEFAULT);
         } finally {
             answered.join();
         }

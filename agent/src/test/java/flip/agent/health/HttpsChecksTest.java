@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ImmutableList;
 import flip.agent.os.Threads;
+import flip.systems.catalog.HttpOptions;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -36,6 +39,9 @@ class HttpsChecksTest {
                             + store()
                             + "\n-Djavax.net.ssl.trustStorePassword="
                             + PASSWORD);
+
+    private Path serverKeys = store();
+    private HttpOptions options = HttpOptions.DEFAULT;
 
     private static Path store() {
         return folder.resolve("store.p12");
@@ -115,6 +121,60 @@ class HttpsChecksTest {
         assertThat(failure.orElseThrow()).startsWith("Java cannot read its certificates");
     }
 
+    @Test
+    void aCaFileIsReadAtEachTry() throws Exception {
+        Path file = folder.resolve("our ca.pem");
+        options = new HttpOptions(ImmutableList.of(), file.toString(), false);
+        String first = serveUnderNewCa("first");
+
+        assertThat(failure("127.0.0.1", "200"))
+                .contains("ca_file " + file + " is missing, or cannot be read");
+        for (String text : List.of("", "a secret")) {
+            Files.writeString(file, text);
+            assertThat(failure("127.0.0.1", "200"))
+                    .contains("ca_file " + file + " must hold only certificates, in PEM format");
+        }
+        Files.writeString(file, first);
+        assertThat(failure("127.0.0.1", "200")).isEmpty();
+        assertThat(failure("127.0.0.2", "200").orElseThrow()).contains("127.0.0.2");
+
+        String second = serveUnderNewCa("second");
+        assertThat(failure("127.0.0.1", "200").orElseThrow()).contains("is not trusted");
+        Files.writeString(file, first + "# The next one.\n" + second);
+        assertThat(failure("127.0.0.1", "200")).isEmpty();
+    }
+
+    @Test
+    void anInsecureCheckTakesAnyCertificateButOnlyItsStatuses() throws Exception {
+        serveUnderNewCa("unknown");
+        assertThat(failure("127.0.0.1", "200").orElseThrow()).contains("is not trusted");
+
+        options = new HttpOptions(ImmutableList.of(204, 429), "", true);
+
+        assertThat(failure("127.0.0.2", "429")).isEmpty();
+        assertThat(failure("127.0.0.2", "200")).contains("status 200");
+    }
+
+    /** Gives the server a certificate from a new CA. Returns that of the CA, in PEM format. */
+    private String serveUnderNewCa(String name) throws IOException, InterruptedException {
+        String script =
+                """
+                new='openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256'
+                $new -subj "/CN=$0" -keyout ca.key -out ca.pem
+                $new -subj /CN=web -keyout web.key -out web.pem -CA ca.pem -CAkey ca.key \
+                  -addext subjectAltName=IP:127.0.0.1
+                openssl pkcs12 -export -in web.pem -inkey web.key -out web.p12 -passout "pass:$1"
+                """;
+        Process openssl =
+                new ProcessBuilder("sh", "-ec", script, name, PASSWORD)
+                        .directory(folder.toFile())
+                        .start();
+        String errors = new String(openssl.getErrorStream().readAllBytes(), US_ASCII);
+        assertThat(openssl.waitFor()).as(errors).isZero();
+        serverKeys = folder.resolve("web.p12");
+        return Files.readString(folder.resolve("ca.pem"));
+    }
+
     private static List<ProcessHandle> workers() {
         return ProcessHandle.current()
                 .children()
@@ -126,14 +186,16 @@ class HttpsChecksTest {
             String host, ServerSocket server, Duration timeout) {
         assertThat(checks.prepare()).isEmpty();
         return Threads.supplyAsync(
-                () -> checks.failure("https://" + host + ":" + server.getLocalPort(), timeout));
+                () ->
+                        checks.failure(
+                                "https://" + host + ":" + server.getLocalPort(), options, timeout));
     }
 
     private Optional<String> failure(String host, String status)
             throws IOException, GeneralSecurityException {
         char[] password = PASSWORD.toCharArray();
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(KeyStore.getInstance(store().toFile(), password), password);
+        keys.init(KeyStore.getInstance(serverKeys.toFile(), password), password);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), null, null);
         try (ServerSocket server = context.getServerSocketFactory().createServerSocket(0)) {

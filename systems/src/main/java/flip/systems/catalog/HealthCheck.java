@@ -17,6 +17,9 @@ import java.util.List;
  * @param rise successes in a row after which the check passes
  * @param fall failures in a row after which the check fails
  * @param failure fitness of the server while the check fails
+ * @param role whether the check tells the primary from the standbys. Then its failure is no fault
+ * @param penalty weight of a failure among avoided servers; 0 if the check has none
+ * @param http what an http check accepts
  */
 public record HealthCheck(
         Kind kind,
@@ -26,7 +29,37 @@ public record HealthCheck(
         Duration timeout,
         int rise,
         int fall,
-        Fitness failure) {
+        Fitness failure,
+        boolean role,
+        int penalty,
+        HttpOptions http) {
+    /** Highest penalty of one check. */
+    public static final int MAX_PENALTY = 1000;
+
+    /** Makes a check without a role, a penalty or options for http. */
+    public HealthCheck(
+            Kind kind,
+            ImmutableList<String> words,
+            boolean exists,
+            Duration interval,
+            Duration timeout,
+            int rise,
+            int fall,
+            Fitness failure) {
+        this(
+                kind,
+                words,
+                exists,
+                interval,
+                timeout,
+                rise,
+                fall,
+                failure,
+                false,
+                0,
+                HttpOptions.DEFAULT);
+    }
+
     /** Thing that is checked. */
     public enum Kind {
         HTTP,
@@ -55,7 +88,10 @@ public record HealthCheck(
                                 timeout,
                                 rise,
                                 fall,
-                                failure)
+                                failure,
+                                role,
+                                penalty,
+                                http)
                         .toString());
     }
 
