@@ -33,7 +33,6 @@ class AddressExpiryTest {
         for (String address : List.of(ADDRESS, "10.7.0.1/24", SIX)) {
             assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
         }
-        host.ip("address", "add", "10.7.0.9/24", "dev", Host.INTERFACE);
         fixture.awaitAnswer();
         await().atMost(DriverSession.TIMEOUT)
                 .until(
@@ -47,6 +46,9 @@ class AddressExpiryTest {
                         });
 
         driver.signal(Netns.KILL);
+        assertThat(driver.exitCode()).isNotZero();
+        // Only now: a living driver would leave the subnet to this address.
+        host.ip("address", "add", "10.7.0.9/24", "dev", Host.INTERFACE);
 
         await().atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(500))
