@@ -232,7 +232,7 @@ public final class InitCommand implements Callable<Integer> {
                         addresses,
                         typed,
                         "Which addresses move between them, as in 10.0.0.50?",
-                        words -> checked(all, words, ""));
+                        words -> checked(all, words, "eth0")); // Any name: the real one comes next.
         List<String> name =
                 answer(
                         device,
