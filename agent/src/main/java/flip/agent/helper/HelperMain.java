@@ -23,6 +23,9 @@ import java.util.function.UnaryOperator;
 public final class HelperMain {
     private static final int NICE = -15;
 
+    /** Driver and watch sleep nearly always. When they wake, an address may be on two hosts. */
+    private static final int NICENESS = -15;
+
     private HelperMain() {}
 
     public static void main(String[] arguments) {
@@ -47,6 +50,20 @@ public final class HelperMain {
             System.err.println("flip helper: " + e.getMessage());
         }
         Runtime.getRuntime().halt(exitCode);
+    }
+
+    /**
+     * Raises the priority of all threads, the collector's too. Not before the JVM has started: that
+     * would starve the agent while it releases.
+     */
+    private static void raisePriority(Kernel kernel, Log log) {
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
+            for (Path thread : threads) {
+                kernel.setpriority(Integer.parseInt(thread.getFileName().toString()), NICENESS);
+            }
+        } catch (IOException e) {
+            log.warn("may be late on a busy host: give the agent CAP_SYS_NICE");
+        }
     }
 
     private static boolean isChildOfAgent() {
@@ -75,6 +92,7 @@ public final class HelperMain {
         if (arguments.size() == 2 && arguments.get(0).equals("driver")) {
             raisePriority(kernel);
             Log log = Log.toStandardError(kernel, "ip_driver");
+            raisePriority(kernel, log);
             LineChannel agent = new LineChannel(kernel, log, 0, 1);
             if (isChildOfAgent()) {
                 WatchThread.offer(kernel, agent);
@@ -85,6 +103,7 @@ public final class HelperMain {
         if (arguments.equals(List.of("watch"))) {
             raisePriority(kernel);
             Log log = Log.toStandardError(kernel, "ip_watch");
+            raisePriority(kernel, log);
             new Watch(kernel, log, new LineChannel(kernel, log, 0, 1)).run();
             return 0;
         }

@@ -75,7 +75,10 @@ public final class PacketFilter implements AutoCloseable {
             if (!(e instanceof ErrnoException refusal) || refusal.isTransient()) {
                 throw e;
             }
-            filter.whyNoLeases = "this kernel has no nftables: " + e.getMessage();
+            filter.whyNoLeases =
+                    refusal.errno() == ErrnoException.EPERM
+                            ? "run the agent as root or give it CAP_NET_ADMIN"
+                            : "this kernel has no nftables: " + e.getMessage();
         }
         return filter;
     }

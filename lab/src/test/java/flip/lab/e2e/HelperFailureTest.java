@@ -13,10 +13,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The owner's helper ends, and no other takes its place. No kernel lease protects the address. */
+/** The owner's helper fails. No kernel lease protects the address. */
 @NeedsNamespaces
-class DeadHelperTest {
+class HelperFailureTest {
     private static final String HANGS = "read -r never; exit 1";
     private static final String FAILS = "exit 1";
 
@@ -75,13 +77,51 @@ class DeadHelperTest {
         assertMovedSince(stopped);
     }
 
-    /** Returns the helper of flip1. Each later start of it runs these commands instead. */
+    @ParameterizedTest
+    @ValueSource(strings = {"fails", "hangs"})
+    @Tag("long")
+    void aBrokenWatchGetsAProcessOfItsOwnAndTheDriverGoesOn(String fault) throws IOException {
+        Path target = Repository.root().resolve("agent/target");
+        ProcessHandle helper =
+                start(
+                        "FAULT=helper.BrokenWatch exec \"$FLIP_JAVA\" -cp \"$FLIP_JAR\":"
+                                + target
+                                + "/test-classes flip.agent.helper.FaultyHelper driver \"$1\"",
+                        FAILS,
+                        "{}");
+        Daemon agent = fixture.agents().agent("flip1");
+        assertThat(
+                        agent.awaitLine(
+                                Pattern.compile("ip_watch, process " + helper.pid() + ","),
+                                TIMEOUT))
+                .isTrue();
+        long broken = System.nanoTime();
+
+        Files.createFile(fixture.agents().dataDir("flip1").resolve(fault));
+
+        assertThat(
+                        agent.awaitLine(
+                                Pattern.compile("ip_watch, process (?!" + helper.pid() + ",)"),
+                                TIMEOUT.multipliedBy(2)))
+                .isTrue();
+        assertThat(helper.isAlive()).isTrue();
+        assertThat(fixture.lab().timeline().since(broken)).isEmpty();
+    }
+
     private ProcessHandle startWithSuccessorThat(String commands) throws IOException {
+
         return startWithSuccessorThat(commands, "{}");
     }
 
     private ProcessHandle startWithSuccessorThat(String commands, String systemKeys)
             throws IOException {
+
+        return start("exec \"$FLIP_HOME/bin/flip\" helper driver \"$1\"", commands, systemKeys);
+    }
+
+    /** Returns the helper of flip1, whose ip_driver runs other commands after its first start. */
+    private ProcessHandle start(String first, String later, String systemKeys) throws IOException {
+
         fixture.documented(Timings.TOLERANT)
                 .policy("stop")
                 .driver("ip_driver")
@@ -90,13 +130,14 @@ class DeadHelperTest {
                 .addProperty("kernel_lease", false);
         Path shipped = Repository.root().resolve("scripts/ip_driver.sh");
         Path copy = Files.copy(shipped, fixture.agents().folder().resolve("driver"));
+        Files.writeString(copy, "#!/bin/sh\n" + first);
         Daemon agent = fixture.agents().startAfter("flip1", "mount --bind " + copy + " " + shipped);
         fixture.agents().start("flip");
         fixture.agents().start("flip2");
         fixture.awaitAllUp();
         assertThat(agent.awaitLine(Pattern.compile("ip_driver has the last will"), TIMEOUT))
                 .isTrue();
-        Files.writeString(copy, "#!/bin/sh\n" + commands);
+        Files.writeString(copy, "#!/bin/sh\n" + later);
         Path lock = fixture.agents().dataDir("flip1").resolve("ip_driver.lock");
         return ProcessHandle.of(Long.parseLong(Files.readString(lock).strip())).orElseThrow();
     }
