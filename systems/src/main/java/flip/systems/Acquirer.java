@@ -6,11 +6,13 @@ import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
@@ -44,6 +46,7 @@ final class Acquirer {
     private final ActiveRuns runs;
     private final LastWillTracker lastWill;
     private final Fences fences;
+    private final WantedExclusions wantedExclusions;
     private final List<Action> actions;
 
     /** Groups of this server that are not completely held. */
@@ -75,6 +78,7 @@ final class Acquirer {
             ActiveRuns runs,
             LastWillTracker lastWill,
             Fences fences,
+            WantedExclusions wantedExclusions,
             List<Action> actions) {
         this.self = self;
         this.desiredState = desiredState;
@@ -85,6 +89,7 @@ final class Acquirer {
         this.runs = runs;
         this.lastWill = lastWill;
         this.fences = fences;
+        this.wantedExclusions = wantedExclusions;
         this.actions = actions;
     }
 
@@ -284,7 +289,14 @@ final class Acquirer {
                 && next(placed).filter(it -> lastWill.allows(it.resourceAgent())).isPresent()
                 && fences.allow(placed.spec())
                 && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
+                && hasRole(placed.spec())
                 && isReady(placed, terms);
+    }
+
+    /** Asks the checks themselves: the view may still have a report from before a restart. */
+    private boolean hasRole(SystemSpec spec) {
+        return !spec.hasRoleCheck()
+                || wantedExclusions.fitness(spec.name()).health().role() == ServiceRole.PRIMARY;
     }
 
     /**

@@ -92,7 +92,10 @@ final class AssignmentChanges {
             for (String system : Sets.union(former.health().keySet(), present.health().keySet())) {
                 HealthCondition was = former.healthOf(system);
                 HealthCondition health = present.healthOf(system);
-                if (health.fitness() != was.fitness() || !health.reason().equals(was.reason())) {
+                if (health.fitness() != was.fitness()
+                        || health.role() != was.role()
+                        || health.penalty() != was.penalty()
+                        || !health.reason().equals(was.reason())) {
                     changes.add(new Action.Publish(fitness(server, system, health, plan)));
                 }
             }

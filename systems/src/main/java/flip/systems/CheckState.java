@@ -21,6 +21,11 @@ final class CheckState {
 
     private int steady = STABLE_RESULTS;
     private String reason = "";
+
+    /** The last result, and how often in a row it has come. */
+    private Optional<String> last = Optional.empty();
+
+    private int repeats;
     private HealthCondition condition;
     private final HealthCheck check;
 
@@ -34,9 +39,26 @@ final class CheckState {
         return condition;
     }
 
+    boolean isRoleCheck() {
+        return check.role();
+    }
+
+    boolean isPassing() {
+        return passing;
+    }
+
+    /** Before its first result, a check neither passes nor fails. */
+    boolean isFailing() {
+        return tried && !passing;
+    }
+
     /** Takes the result of a try. The first one decides alone. */
     void tried(Optional<String> failure) {
-        if (failure.isPresent() && (!tried || passing)) {
+        repeats = failure.equals(last) ? Math.min(STABLE_RESULTS, repeats + 1) : 1;
+        last = failure;
+        // Each new reason costs a view, so a failed check changes its reason only for one that
+        // lasts.
+        if (failure.isPresent() && (!tried || passing || repeats == STABLE_RESULTS)) {
             reason = check + ": " + failure.get();
         }
         if (tried && failure.isEmpty() == passing) {
@@ -53,11 +75,12 @@ final class CheckState {
         condition =
                 fitness == Fitness.FIT
                         ? HealthCondition.FIT
-                        : new HealthCondition(fitness, words, false);
+                        : new HealthCondition(fitness, words, false)
+                                .withPenalty(fitness == Fitness.AVOIDED ? check.penalty() : 0);
     }
 
     private Fitness fitness() {
-        boolean undecided = against > 0 && steady == STABLE_RESULTS;
+        boolean undecided = !check.role() && against > 0 && steady == STABLE_RESULTS;
         if (passing) {
             return undecided ? Fitness.FALLING : Fitness.FIT;
         }

@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /** Time for which a server that flaps is avoided. It doubles with each failure. */
 final class FlapDamping {
-    private static final Duration INITIAL_PENALTY = Duration.ofSeconds(5);
-    private static final Duration MAX_PENALTY = Duration.ofMinutes(10);
+    private static final Duration INITIAL_PAUSE = Duration.ofSeconds(5);
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 
     /** Time without a failure after which all are forgotten. */
     private static final Duration RESET_AFTER = Duration.ofMinutes(30);
@@ -18,10 +18,7 @@ final class FlapDamping {
     /** Notes the end of a failure, and returns the pause. There is none after the first. */
     Duration recovered(Moment now) {
         Duration pause = now.isAfter(resetAt) ? Duration.ZERO : next;
-        next =
-                pause.isZero()
-                        ? INITIAL_PENALTY
-                        : Comparators.min(pause.multipliedBy(2), MAX_PENALTY);
+        next = pause.isZero() ? INITIAL_PAUSE : Comparators.min(pause.multipliedBy(2), MAX_PAUSE);
         resetAt = now.plus(RESET_AFTER);
         return pause;
     }

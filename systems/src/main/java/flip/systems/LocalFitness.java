@@ -4,12 +4,14 @@ import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
+import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +34,12 @@ final class LocalFitness {
 
     /** Whether this server lost its data, and they do not return yet. */
     private boolean waiting;
+
+    /**
+     * Whether this server has had no data since it was a standby by its role, or was not up. It
+     * then leaves them to another primary: its own database may be a stale one that came back.
+     */
+    private boolean yielding;
 
     /** Whether an operator ordered the failback although this server is not heard. */
     private boolean forced;
@@ -84,8 +92,22 @@ final class LocalFitness {
         }
         follower = Optional.empty();
         health.ignoreChecks(false);
-        return Optional.of(weigh(now, plan, standing, link))
-                .filter(it -> it.fitness() != Fitness.FIT);
+        ServiceRole role = health.role();
+        if (spec == null || role == ServiceRole.UNKNOWN) {
+            yielding = false;
+            return Optional.of(weigh(now, plan, standing, link))
+                    .filter(it -> it.fitness() != Fitness.FIT);
+        }
+        if (role == ServiceRole.STANDBY || standing != Standing.UP) {
+            yielding = true;
+        } else if (spec.kind() == SystemSpec.Kind.REPLICATE || plan.owners(system).contains(self)) {
+            yielding = false;
+        }
+        HealthCondition own = weigh(now, plan, standing, link);
+        String reason = own.fitness() == Fitness.FIT ? health.standbyReason() : own.reason();
+        return Optional.of(
+                new HealthCondition(
+                        own.fitness(), reason, own.standby() || yielding, own.penalty(), role));
     }
 
     /** Makes the report that {@link Leadership} reads. */
@@ -99,10 +121,10 @@ final class LocalFitness {
         lock.update(now, up && locks.contains(path), up && plan.owners(system).contains(self));
         standby = lock.role() == LockFollower.Role.STANDBY;
 
-        // No other server could use the time of a wait or a penalty.
+        // No other server could use the time of a wait or a pause.
         failback();
         tieEndsAt = Moment.FOREVER;
-        health.endPenalty();
+        health.endPause();
 
         // The service that is checked may run only on the leader.
         health.ignoreChecks(standby);
@@ -114,7 +136,9 @@ final class LocalFitness {
                     case UNKNOWN -> worst.fitness() != Fitness.FIT;
                 };
         return reports
-                ? Optional.of(new HealthCondition(worst.fitness(), worst.reason(), standby))
+                ? Optional.of(
+                        new HealthCondition(worst.fitness(), worst.reason(), standby)
+                                .withPenalty(worst.penalty()))
                 : Optional.empty();
     }
 
@@ -148,7 +172,7 @@ final class LocalFitness {
         if (standing != Standing.UP) {
             standby = waiting || unheard || fitness != Fitness.FALLING;
         } else if (fitness.isDecided()) {
-            decide(now, plan, spec, fitness, tieEndedAt);
+            decide(now, plan, spec, worst, tieEndedAt);
         } else {
             standby |= !plan.owners(system).contains(self);
         }
@@ -156,7 +180,7 @@ final class LocalFitness {
         if (fitness == Fitness.WAITING) {
             why = unheard ? link.reason() : failbackWords(spec);
         }
-        return new HealthCondition(fitness, why, standby);
+        return new HealthCondition(fitness, why, standby).withPenalty(worst.penalty());
     }
 
     private static HealthCondition condition(Links.Verdict link, SystemSpec spec) {
@@ -172,7 +196,7 @@ final class LocalFitness {
     private void updateWaiting(
             Moment now, Plan plan, Duration failback, Standing standing, Fitness checked) {
         boolean up = standing == Standing.UP;
-        if (failback.isZero() || (up && plan.owners(system).contains(self))) {
+        if (failback.isZero() || yielding || (up && plan.owners(system).contains(self))) {
             failback();
         } else if (up
                 ? checked != Fitness.FIT && checked != Fitness.FALLING
@@ -187,16 +211,17 @@ final class LocalFitness {
     }
 
     private void decide(
-            Moment now, Plan plan, SystemSpec spec, Fitness fitness, Moment tieEndedAt) {
+            Moment now, Plan plan, SystemSpec spec, HealthCondition own, Moment tieEndedAt) {
         View view = plan.view();
         Set<ServerId> owners = plan.owners(system);
         boolean owner = owners.contains(self);
-        if (spec.servers().stream().anyMatch(other -> isSuccessor(other, view, spec, fitness))) {
+        if (spec.servers().stream().anyMatch(other -> isSuccessor(other, view, spec, own))) {
             standby = true;
         } else if ((owner ? spec.servers() : owners)
                 .stream()
                         .filter(it -> !it.equals(self) && view.isAvailable(it))
-                        .allMatch(it -> fitness.isBetterThan(view.fitness(it, system)))) {
+                        .filter(it -> !Primaries.lacksRole(spec, view, it))
+                        .allMatch(it -> own.isBetterThan(view.health(it, system)))) {
             standby = false;
         } else if (!tieEndedAt.isAfter(now)) {
             standby = !owner;
@@ -206,10 +231,10 @@ final class LocalFitness {
         }
     }
 
-    private boolean isSuccessor(ServerId other, View view, SystemSpec spec, Fitness own) {
+    private boolean isSuccessor(ServerId other, View view, SystemSpec spec, HealthCondition own) {
         return !other.equals(self)
                 && view.isAvailable(other)
-                && view.fitness(other, system).isBetterThan(own)
+                && view.health(other, system).isBetterThan(own)
                 && spec.groups().stream()
                         .anyMatch(group -> Placement.isAble(spec, view, other, group));
     }

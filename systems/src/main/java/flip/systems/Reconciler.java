@@ -94,6 +94,7 @@ final class Reconciler {
                         runs,
                         lastWill,
                         fences,
+                        wantedExclusions,
                         actions);
         conflictResolver = new ConflictResolver(rules, actions);
         trigger = new ReconcileTrigger(now);
@@ -135,7 +136,7 @@ final class Reconciler {
             if (before.view().isFormed()
                     && plan.revision().hasFailbackSince(before.revision(), system)) {
                 wantedExclusions.fitness(system).forceFailback();
-                wantedExclusions.fitness(system).health().endPenalty();
+                wantedExclusions.fitness(system).health().endPause();
                 pendingGroups.forgetFailures(system);
                 rollbacks.retry(system);
             }

@@ -3,16 +3,19 @@ package flip.systems;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.HealthCheck;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Health of this server for one system: the worst of its checks, its host and flap damping. */
+/**
+ * Health of this server for one system: the worst of its checks, its host and flap damping. Role
+ * checks count only for its role.
+ */
 final class SystemHealth {
     /** State of each configured check, by {@link HealthCheck#id}. */
     private final Map<Long, CheckState> checks = new LinkedHashMap<>();
@@ -20,9 +23,14 @@ final class SystemHealth {
     private final FlapDamping damping = new FlapDamping();
     private HealthCondition host = HealthCondition.FIT;
     private HealthCondition link = HealthCondition.FIT;
-    private HealthCondition penalty = HealthCondition.FIT;
-    private Moment penaltyEndsAt = Moment.FOREVER;
-    private boolean hasFailed;
+    private HealthCondition pause = HealthCondition.FIT;
+    private Moment pauseEndsAt = Moment.FOREVER;
+
+    /** The findings when they last got worse; fit once they have improved. */
+    private HealthCondition failure = HealthCondition.FIT;
+
+    private int lastWeight;
+    private ServiceRole role = ServiceRole.UNKNOWN;
     private boolean ignoresChecks;
 
     /**
@@ -41,6 +49,38 @@ final class SystemHealth {
                     unproven && check.failure() == Fitness.UNFIT ? Fitness.RISING : Fitness.FALLING;
             checks.computeIfAbsent(check.id(), id -> new CheckState(check, initial));
         }
+        if (isStarting) {
+            role = ServiceRole.STANDBY;
+        }
+        updateRole();
+    }
+
+    /** While a new role check has no result, the role stays. So a reload moves nothing. */
+    private void updateRole() {
+        if (roleChecks().findAny().isEmpty()) {
+            role = ServiceRole.UNKNOWN;
+        } else if (roleChecks().anyMatch(CheckState::isFailing)) {
+            role = ServiceRole.STANDBY;
+        } else if (roleChecks().allMatch(CheckState::isPassing)) {
+            role = ServiceRole.PRIMARY;
+        }
+    }
+
+    ServiceRole role() {
+        return role;
+    }
+
+    /** Why this server is a standby; empty if it is none. */
+    String standbyReason() {
+        return roleChecks()
+                .filter(it -> role == ServiceRole.STANDBY && !it.isPassing())
+                .map(it -> it.condition().reason())
+                .findFirst()
+                .orElse("");
+    }
+
+    private Stream<CheckState> roleChecks() {
+        return checks.values().stream().filter(CheckState::isRoleCheck);
     }
 
     /** Takes the result of a try. Returns whether the check's condition has changed. */
@@ -51,6 +91,7 @@ final class SystemHealth {
         }
         HealthCondition before = state.condition();
         state.tried(result.failure());
+        updateRole();
         return !state.condition().equals(before);
     }
 
@@ -70,50 +111,65 @@ final class SystemHealth {
     /**
      * Applies flap damping, and returns the worst finding.
      *
-     * @param isOwner whether this server has kept its data. Then a penalty would only move them
+     * @param isOwner whether this server has kept its data. Then a pause would only move them
      */
     HealthCondition update(Moment now, BooleanSupplier isOwner) {
-        if (findings()
-                .anyMatch(it -> it.fitness() == Fitness.UNFIT || it.fitness() == Fitness.AVOIDED)) {
-            hasFailed = true;
-            endPenalty();
-        } else if (hasFailed && findings().allMatch(it -> it.fitness() == Fitness.FIT)) {
-            hasFailed = false;
-            Duration pause = damping.recovered(now);
-            if (!pause.isZero() && !isOwner.getAsBoolean()) {
-                penalty =
-                        new HealthCondition(
-                                Fitness.AVOIDED,
-                                "it failed again, and is held back for " + pause.toSeconds() + " s",
-                                false);
-                penaltyEndsAt = now.plus(pause);
+        HealthCondition found = sum(findings().filter(it -> it.weight() > 0).toList());
+        if (found.weight() > lastWeight) {
+            failure = found;
+        }
+        lastWeight = found.weight();
+
+        if (found.weight() < failure.weight()
+                && findings().allMatch(it -> it.fitness() == Fitness.FIT || it.penalty() > 0)) {
+            Duration length = damping.recovered(now);
+            if (!length.isZero() && !isOwner.getAsBoolean()) {
+                // With a lower penalty, the data would return from another avoided server at once.
+                String reason =
+                        "it failed again, and is held back for " + length.toSeconds() + " s";
+                pause =
+                        new HealthCondition(Fitness.AVOIDED, reason, false)
+                                .withPenalty(failure.penalty());
+                pauseEndsAt = now.plus(length);
             }
-        } else if (!penaltyEndsAt.isAfter(now)) {
-            endPenalty();
+            failure = HealthCondition.FIT;
+        }
+        if (role == ServiceRole.STANDBY
+                || found.weight() >= pause.weight()
+                || !pauseEndsAt.isAfter(now)) {
+            endPause();
         }
         return worst();
     }
 
-    void endPenalty() {
-        penalty = HealthCondition.FIT;
-        penaltyEndsAt = Moment.FOREVER;
+    void endPause() {
+        pause = HealthCondition.FIT;
+        pauseEndsAt = Moment.FOREVER;
     }
 
     /** Moment at which {@link #update} is due. */
     Moment wakeAt() {
-        return penaltyEndsAt;
+        return pauseEndsAt;
     }
 
     /** All reasons why this server is not fit. */
     Stream<HealthCondition> problems() {
-        return Stream.concat(findings(), Stream.of(penalty))
+        return Stream.concat(findings(), Stream.of(pause))
                 .filter(it -> it.fitness() != Fitness.FIT);
     }
 
     HealthCondition worst() {
-        return problems()
-                .max(Comparator.comparing(HealthCondition::fitness))
-                .orElse(HealthCondition.FIT);
+        HealthCondition found = sum(findings().filter(it -> it.fitness() != Fitness.FIT).toList());
+        return HealthCondition.BEST_FIRST.compare(found, pause) < 0 ? pause : found;
+    }
+
+    /** Returns the worst of these findings. If that has a penalty, the others add theirs. */
+    private static HealthCondition sum(List<HealthCondition> findings) {
+        HealthCondition worst =
+                findings.stream().max(HealthCondition.BEST_FIRST).orElse(HealthCondition.FIT);
+        return worst.penalty() == 0
+                ? worst
+                : worst.withPenalty(findings.stream().mapToInt(HealthCondition::penalty).sum());
     }
 
     private Stream<HealthCondition> findings() {
@@ -121,6 +177,8 @@ final class SystemHealth {
                 Stream.of(host, link),
                 ignoresChecks
                         ? Stream.empty()
-                        : checks.values().stream().map(CheckState::condition));
+                        : checks.values().stream()
+                                .filter(it -> !it.isRoleCheck())
+                                .map(CheckState::condition));
     }
 }

@@ -95,7 +95,7 @@ class SystemHealthTest {
     }
 
     @Test
-    void thePenaltyGrowsAndIsForgiven() {
+    void thePauseGrowsAndIsForgiven() {
         FlapDamping damping = new FlapDamping();
 
         assertThat(

@@ -11,6 +11,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
+import flip.systems.placement.Primaries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +35,7 @@ public record Explanation(
     /**
      * One server.
      *
-     * @param role moved here, preferred, home, stand-in, copy, leader, standby, or none
+     * @param role moved here, preferred, home, stand-in, copy, leader, primary, standby, or none
      * @param obstacle why it cannot have the datum, or comes after others; empty if there is none
      */
     public record Candidate(String server, String role, String obstacle) {}
@@ -89,6 +90,9 @@ public record Explanation(
         }
 
         private String role(ServerId server) {
+            if (spec.hasRoleCheck()) {
+                return Primaries.lacksRole(spec, view, server) ? "standby" : "primary";
+            }
             if (isReplicated()) {
                 return "copy";
             }
@@ -122,6 +126,11 @@ public record Explanation(
         }
 
         private String reason() {
+            if (spec.hasRoleCheck()) {
+                return owners.isEmpty()
+                        ? Primaries.whyUnowned(spec, view, group)
+                        : "it follows the primary, which passes the role check";
+            }
             if (owners.isEmpty()) {
                 return Leadership.whyUnowned(spec, view, group).orElse("no server may have it now");
             }
@@ -153,6 +162,13 @@ public record Explanation(
                         "to the next leader of "
                                 + spec.supervision().follow().orElseThrow()
                                 + ", if its server is fit");
+                return lines;
+            }
+            if (spec.hasRoleCheck()) {
+                lines.add("to the next primary, when the role check passes only there");
+                if (owners.size() == 1) {
+                    lines.add(afterLoss(owners.get(0)));
+                }
                 return lines;
             }
             for (ServerId server : order) {
@@ -205,6 +221,9 @@ public record Explanation(
                             : ", and the wait of `failback` is over";
             if (!view.isUp(server)) {
                 return "when that is up" + wait;
+            }
+            if (view.health(server, spec.name()).penalty() > 0) {
+                return "when that has the least penalty, or is fit" + wait;
             }
             return view.fitness(server, spec.name()).compareTo(Fitness.WAITING) > 0
                     ? "when that is fit" + wait

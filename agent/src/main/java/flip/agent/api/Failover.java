@@ -131,7 +131,7 @@ public record Failover(
         ORDER,
         /** A preferred server can hold the data again. */
         FAILBACK,
-        /** The leader that the data follow has ended. */
+        /** The leader or the primary that the data follow has ended. */
         LEADER_CHANGED,
         /** The data make room for those of another server. */
         REBALANCE;

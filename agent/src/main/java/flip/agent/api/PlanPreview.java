@@ -16,6 +16,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
+import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +39,17 @@ public final class PlanPreview {
      * @param systems owners by system and datum
      * @param follows path of each system that follows a leader; null if there is none. Such a
      *     system has owners only where its present leader stays
+     * @param roles systems that have a role check; null if there is none. Such a system has owners
+     *     only where a present primary stays
      */
     public record Answer(
             SortedMap<String, SortedMap<String, List<String>>> systems,
-            @Nullable SortedMap<String, String> follows) {
+            @Nullable SortedMap<String, String> follows,
+            @Nullable List<String> roles) {
+        public boolean hasRoleCheck(String system) {
+            return roles != null && roles.contains(system);
+        }
+
         public Optional<String> followedPath(String system) {
             return Optional.ofNullable(follows).map(it -> it.get(system));
         }
@@ -121,13 +129,20 @@ public final class PlanPreview {
                 List<String> names =
                         owners.getOrDefault(group.name(), ImmutableList.of()).stream()
                                 .filter(it -> !Leadership.lacksLock(spec, changed, it))
+                                .filter(it -> !Primaries.lacksRole(spec, changed, it))
                                 .map(ServerId::value)
                                 .toList();
                 group.data().forEach(datum -> data.put(datum.id(), names));
             }
             systems.put(spec.name(), data);
         }
-        return new Answer(systems, follows.isEmpty() ? null : follows);
+        List<String> roles =
+                clusterSpec.systems().values().stream()
+                        .filter(SystemSpec::hasRoleCheck)
+                        .map(SystemSpec::name)
+                        .toList();
+        return new Answer(
+                systems, follows.isEmpty() ? null : follows, roles.isEmpty() ? null : roles);
     }
 
     private static void set(

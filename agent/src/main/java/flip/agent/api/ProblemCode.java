@@ -62,6 +62,9 @@ public enum ProblemCode {
     OUTDATED_SETTINGS(
             Severity.ERROR, "Correct the new settings, or try them again with `flip failback`."),
     UNFIT(Severity.ERROR, "Repair what the check names. flip notices that by itself."),
+    MULTIPLE_PRIMARIES(
+            Severity.ERROR,
+            "Demote all but one. If only one is a primary, correct the role check."),
     FAILBACK_WAITING(Severity.NOTICE, "Run `flip failback` to end the wait."),
     RELEASE_SLOW(Severity.WARNING, "Make `down` faster, or raise `guard`."),
 

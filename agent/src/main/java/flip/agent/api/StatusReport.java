@@ -162,10 +162,12 @@ public record StatusReport(
      * Result of the checks of one server for one system.
      *
      * @param fitness fit, waiting, avoided, falling, rising or unfit; or standby, if the system
-     *     follows a leader that is not on this server
-     * @param reason why the server is not fit; may be empty
+     *     follows a leader or a primary that is not on this server
+     * @param reason why the server is not fit, or else why it is no primary; may be empty
+     * @param role primary or standby, by the role checks; empty if there is no result
+     * @param penalty sum of the penalties of an avoided server; 0 if a cause has none
      */
-    public record CheckReport(String fitness, String reason) {}
+    public record CheckReport(String fitness, String reason, String role, int penalty) {}
 
     /**
      * A network path or an interface.

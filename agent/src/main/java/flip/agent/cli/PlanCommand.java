@@ -113,7 +113,7 @@ final class PlanCommand implements Callable<Integer> {
     private static String unowned(PlanPreview.Answer plan, String system, TextColors textColors) {
         return plan.followedPath(system)
                 .map(path -> "next leader of " + path)
-                .orElse(textColors.bad("nobody"));
+                .orElse(plan.hasRoleCheck(system) ? "next primary" : textColors.bad("nobody"));
     }
 
     private static String moved(List<String> before, List<String> after) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The status of an agent as text for people. */
@@ -203,7 +204,7 @@ final class StatusTable {
                         (id, server) ->
                                 table.add(
                                         textColors.strong(id),
-                                        state(server),
+                                        state(server) + roles(server),
                                         report.epoch() == 0 ? "-" : since(server),
                                         note(id, server, report)));
         return table;
@@ -235,6 +236,14 @@ final class StatusTable {
             return textColors.bad(server.state());
         }
         return server.suspected() ? textColors.warning("suspect") : textColors.good("up");
+    }
+
+    /** Names the systems in which a server is a primary or a standby. */
+    private static String roles(ServerReport server) {
+        return server.checks().entrySet().stream()
+                .filter(it -> !it.getValue().role().isEmpty())
+                .map(it -> ", " + it.getValue().role() + " of " + it.getKey())
+                .collect(Collectors.joining());
     }
 
     private static String roundTrip(ServerReport server) {

@@ -68,6 +68,15 @@ final class MoveText {
             Optional<String> formerPath =
                     Optional.ofNullable(before.systems().get(spec.name()))
                             .flatMap(it -> it.supervision().follow());
+            SystemSpec former = before.systems().get(spec.name());
+            if (spec.hasRoleCheck() != (former != null && former.hasRoleCheck())) {
+                warnings.add(
+                        "after this change, system "
+                                + spec.name()
+                                + (spec.hasRoleCheck()
+                                        ? " goes to its primary, or to no server"
+                                        : " may leave its primary"));
+            }
             if (!path.equals(formerPath)) {
                 warnings.add(
                         "after this change, system "

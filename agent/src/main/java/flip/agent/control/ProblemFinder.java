@@ -1,5 +1,6 @@
 package flip.agent.control;
 
+import com.google.common.base.Joiner;
 import flip.agent.api.ConfigReport;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
@@ -21,8 +22,11 @@ import flip.systems.NodeStatus.GroupStatus;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
+import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +54,7 @@ final class ProblemFinder {
     private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
 
     /** By system, because the search takes too long for each of thousands of data. */
-    private final Map<String, Optional<String>> leaderProblems = new TreeMap<>();
+    private final Map<String, Optional<Vacancy>> vacancies = new TreeMap<>();
 
     private ProblemFinder(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
         this.status = status;
@@ -75,6 +79,7 @@ final class ProblemFinder {
                         (name, system) ->
                                 system.groups().values().forEach(it -> addGroup(name, it)));
         status.view().conditions().forEach(this::addConditions);
+        agent.systems().forEach(this::addPrimaries);
         status.view().exclusions().forEach(this::addExclusion);
         addHost();
         agent.drivers().forEach(this::addDriver);
@@ -270,17 +275,27 @@ final class ProblemFinder {
         }
     }
 
+    private void addPrimaries(SystemSpec spec) {
+        List<ServerId> primaries = Primaries.of(spec, status.view());
+        if (primaries.size() > 1 && spec.kind() != SystemSpec.Kind.REPLICATE) {
+            String message =
+                    "%s has %d primaries: %s"
+                            .formatted(
+                                    spec.name(), primaries.size(), Joiner.on(", ").join(primaries));
+            add(Problem.of(ProblemCode.MULTIPLE_PRIMARIES, message).with("system", spec.name()));
+        }
+    }
+
     private Problem unowned(DatumName name) {
-        return leaderProblems
-                .computeIfAbsent(name.system(), system -> leaderProblem(name))
+        return vacancies
+                .computeIfAbsent(name.system(), system -> vacancy(name))
                 .map(
                         why ->
                                 problem(
                                                 ProblemCode.NO_ELIGIBLE_SERVER,
                                                 name,
-                                                "is on no server: " + why)
-                                        .withRemedy(
-                                                "Run a candidate on a fit server of the system. Stop a leader on any other server."))
+                                                "is on no server: " + why.text())
+                                        .withRemedy(why.remedy()))
                 .orElseGet(
                         () ->
                                 Problem.of(
@@ -289,17 +304,27 @@ final class ProblemFinder {
                                         .withDatum(name));
     }
 
-    private Optional<String> leaderProblem(DatumName name) {
+    /** Why no leader or primary has a datum. */
+    private record Vacancy(String text, String remedy) {}
+
+    private Optional<Vacancy> vacancy(DatumName name) {
         return agent.systems().stream()
-                .filter(spec -> spec.isFollower() && spec.name().equals(name.system()))
+                .filter(spec -> spec.name().equals(name.system()))
                 .findFirst()
-                .flatMap(
-                        spec ->
-                                spec.groupOf(name.datum())
-                                        .flatMap(
-                                                it ->
-                                                        Leadership.whyUnowned(
-                                                                spec, status.view(), it)));
+                .flatMap(spec -> spec.groupOf(name.datum()).flatMap(it -> vacancy(spec, it)));
+    }
+
+    private Optional<Vacancy> vacancy(SystemSpec spec, DataGroup group) {
+        if (spec.hasRoleCheck()) {
+            return Optional.of(
+                    new Vacancy(
+                            Primaries.whyUnowned(spec, status.view(), group),
+                            "Bring the primary back, or promote a standby. `flip explain` has the result of each check."));
+        }
+        String remedy =
+                "Run a candidate on a fit server of the system. Stop a leader on any other server.";
+        return Leadership.whyUnowned(spec, status.view(), group)
+                .map(why -> new Vacancy(why, remedy));
     }
 
     /** Returns whether a server says that it lacks data. Its silence is another problem. */
@@ -386,7 +411,7 @@ final class ProblemFinder {
 
     private void addHealth(ServerId server, String system, HealthCondition health) {
         if (health.fitness() == Fitness.FIT) {
-            return; // The report only says whether the server has a followed lock.
+            return; // The report only says whether the server is a leader or a primary.
         }
         ProblemCode code =
                 health.fitness() == Fitness.WAITING
@@ -402,7 +427,7 @@ final class ProblemFinder {
     /** The view has only the worst check of a system, and only with a quorum. */
     private void addOwnCheck(String system, HealthCondition check) {
         if (!check.reason().equals(status.view().conditionsOf(self).healthOf(system).reason())) {
-            addHealth(self, system, check);
+            addHealth(self, system, check.withPenalty(0));
         }
     }
 

@@ -27,6 +27,7 @@ import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.catalog.Constraint;
@@ -206,10 +207,15 @@ public final class StatusReportBuilder {
             if (spec.servers().contains(id)) {
                 HealthCondition health = status.view().conditionsOf(id).healthOf(spec.name());
                 String fitness =
-                        health.fitness() == Fitness.FIT && health.standby()
+                        health.fitness() == Fitness.FIT
+                                        && health.standby()
+                                        && health.role() != ServiceRole.PRIMARY
                                 ? "standby"
                                 : health.fitness().word();
-                checks.put(spec.name(), new CheckReport(fitness, health.reasonOf(id)));
+                String role = health.role() == ServiceRole.UNKNOWN ? "" : lower(health.role());
+                checks.put(
+                        spec.name(),
+                        new CheckReport(fitness, health.reasonOf(id), role, health.penalty()));
             }
         }
         return new ServerReport(

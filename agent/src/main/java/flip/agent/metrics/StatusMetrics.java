@@ -32,6 +32,7 @@ final class StatusMetrics {
         agent();
         quorum();
         servers();
+        checks();
         data();
         owners();
         elections();
@@ -80,6 +81,25 @@ final class StatusMetrics {
                             if (server.reached() && server.roundTripUs() > 0) {
                                 roundTrip.add(server.roundTripUs() / 1e6, "server", id);
                             }
+                        });
+    }
+
+    private void checks() {
+        Family<Boolean> primary =
+                out.flag("primary", "1 if this server passes the role checks of the system.");
+        Family<Number> penalty =
+                out.gauge("penalty", "Sum of the penalties for which this server is avoided.");
+        StatusReport.ServerReport self = status.servers().get(status.server());
+        if (self == null) {
+            return; // It was removed from the cluster.
+        }
+        self.checks()
+                .forEach(
+                        (system, check) -> {
+                            if (!check.role().isEmpty()) {
+                                primary.add(check.role().equals("primary"), "system", system);
+                            }
+                            penalty.add(check.penalty(), "system", system);
                         });
     }
 

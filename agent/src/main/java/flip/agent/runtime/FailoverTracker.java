@@ -27,6 +27,7 @@ import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
+import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -293,7 +294,8 @@ final class FailoverTracker {
             if (placed.group().blockingConstraint(from).isPresent()) {
                 return Cause.ORDER;
             }
-            if (Leadership.lacksLock(placed.spec(), view, from)) {
+            if (Leadership.lacksLock(placed.spec(), view, from)
+                    || Primaries.lacksRole(placed.spec(), view, from)) {
                 return Cause.LEADER_CHANGED;
             }
             if (view.isExcluded(from, assigned.system(), placed.group().name())) {
@@ -455,7 +457,9 @@ final class FailoverTracker {
                                                         + path
                                                         + " on a fit server.")
                                 .orElse(
-                                        "No server could take over. Look for a drain or a ban, or let one more server carry the system.");
+                                        spec.hasRoleCheck()
+                                                ? "The gap includes the wait for a primary."
+                                                : "No server could take over. Look for a drain or a ban, or let one more server carry the system.");
             }
         }
 
@@ -548,8 +552,9 @@ final class FailoverTracker {
 
         private boolean isStalled(Moment now, Map<ServerId, MemberStatus> members) {
             if (to.isEmpty()) {
-                // Between two leaders, the data are always on no server.
-                return !spec.isFollower() || now.isAfter(waitsSince.plus(STALL_TIMEOUT));
+                // Between two leaders or primaries, the data are on no server.
+                return !(spec.isFollower() || spec.hasRoleCheck())
+                        || now.isAfter(waitsSince.plus(STALL_TIMEOUT));
             }
             boolean isFree = timeline.has(Stage.RELEASED) || !plan.view().isUp(from);
             return isFree

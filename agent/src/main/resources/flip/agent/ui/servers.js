@@ -126,9 +126,10 @@ function Checks({ server }) {
   const checks = Object.entries(server.checks);
   if (server.state !== "up" || server.suspected) return muted("not known");
   if (checks.length === 0) return muted("none");
-  return checks.map(([system, { fitness, reason }]) => {
-    const text = `${system}: ${fitness}${reason ? `, ${reason}` : ""}`;
-    return html`<${State} tone=${["fit", "standby"].includes(fitness) && !reason ? "good" : "warn"}>${text}<//>`;
+  return checks.map(([system, { fitness, reason, role }]) => {
+    const state = role && role !== fitness ? `${role}, ${fitness}` : fitness;
+    const text = `${system}: ${state}${reason ? `, ${reason}` : ""}`;
+    return html`<${State} tone=${["fit", "standby"].includes(fitness) ? "good" : "warn"}>${text}<//>`;
   });
 }
 

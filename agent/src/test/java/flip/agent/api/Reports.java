@@ -57,7 +57,7 @@ public final class Reports {
                                 7,
                                 false,
                                 false,
-                                Map.of("ip", new StatusReport.CheckReport("fit", "")),
+                                Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0)),
                                 List.of()),
                         "flip2",
                         new ServerReport(
@@ -74,7 +74,7 @@ public final class Reports {
                                 -1,
                                 true,
                                 false,
-                                Map.of("ip", new StatusReport.CheckReport("fit", "")),
+                                Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0)),
                                 List.of())),
                 Map.of(
                         "ip",

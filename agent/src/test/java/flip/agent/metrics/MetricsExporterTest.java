@@ -48,6 +48,20 @@ class MetricsExporterTest {
                 .hasSize(StatusMetrics.MAX_OWNERS);
     }
 
+    @Test
+    void roleAndPenaltyAreThoseOfThisServer() {
+        status.getAsJsonObject("servers")
+                .getAsJsonObject(status.get("server").getAsString())
+                .add(
+                        "checks",
+                        JsonParser.parseString(
+                                "{db: {role: primary}, web: {role: '', penalty: 30}}"));
+
+        assertThat(scrape(""))
+                .contains("flip_primary{system=\"db\"} 1", "flip_penalty{system=\"web\"} 30")
+                .doesNotContain("flip_primary{system=\"web\"}");
+    }
+
     private StatusReport read() {
         reads.incrementAndGet();
         return StatusReport.fromJson(status.toString());

@@ -3,6 +3,7 @@ package flip.lab.check;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -123,17 +124,26 @@ public final class NoLoss {
                             .allMatch(
                                     it ->
                                             waitsForOperator(view, server, it)
-                                                    || reportsOnlyItsRole(view, server, it))) {
+                                                    || reportsOnlyItsRole(view, server, it)
+                                                    || failsOnlyWithPenalties(
+                                                            view.health(server, it)))) {
                 return Optional.of(server + " still reports " + conditions);
             }
         }
         return Optional.empty();
     }
 
-    /** Each server of a system that follows a path says whether it has the lock. */
+    /** Such checks may fail for good, but a pause of flap damping must end. */
+    private static boolean failsOnlyWithPenalties(HealthCondition health) {
+        return health.penalty() > 0 && !health.reason().contains("held back");
+    }
+
+    /** Each server says whether it has the followed lock, or passes the role check. */
     private boolean reportsOnlyItsRole(View view, ServerId server, String system) {
         SystemSpec spec = truth.document(view.configVersion()).systems().get(system);
-        return view.fitness(server, system) == Fitness.FIT && spec != null && spec.isFollower();
+        return view.fitness(server, system) == Fitness.FIT
+                && spec != null
+                && (spec.isFollower() || spec.hasRoleCheck());
     }
 
     private boolean waitsForOperator(View view, ServerId server, String system) {

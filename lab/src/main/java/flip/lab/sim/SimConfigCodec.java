@@ -87,6 +87,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                         it.supervision().releasesWhenAllFail(),
                         it.supervision().failback().toMillis());
             }
+            it.supervision().health().stream()
+                    .filter(check -> check.role() || check.penalty() > 0)
+                    .forEach(check -> line(text, "check", check.penalty(), check.role()));
             if (it.supervision().fence().isPresent()) {
                 line(text, "fence", it.supervision().fenceTimeout().toMillis());
             }
@@ -111,7 +114,7 @@ final class SimConfigCodec implements ClusterSpecReader {
             List<String> words = WORDS.splitToList(line);
             String kind = words.get(0);
             system = kind.equals("system") ? words.get(1) + "." : system;
-            boolean isNamed = kind.equals("server") || kind.equals("group");
+            boolean isNamed = kind.equals("server") || kind.equals("group") || kind.equals("check");
             settings.put(system + kind + (isNamed ? "." + words.get(1) : ""), line);
         }
         settings.remove("version");
@@ -170,6 +173,14 @@ final class SimConfigCodec implements ClusterSpecReader {
                                                 SimConfigs.health(
                                                         Boolean.parseBoolean(words.get(1)),
                                                         millis(words, 2))));
+                case "check" ->
+                        systems.computeIfPresent(
+                                system,
+                                (name, it) ->
+                                        SimConfigs.withCheck(
+                                                it,
+                                                Boolean.parseBoolean(words.get(2)),
+                                                (int) number(words, 1)));
                 case "fence" ->
                         systems.computeIfPresent(
                                 system, (name, it) -> SimConfigs.withFence(it, millis(words, 1)));

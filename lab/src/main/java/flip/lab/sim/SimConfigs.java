@@ -93,6 +93,47 @@ final class SimConfigs {
                 Program.NONE);
     }
 
+    /** Gives some systems with health checks further ones: with penalties, for a role, or both. */
+    static SimConfig withRolesAndPenalties(SimConfig it, RandomGenerator random) {
+        if (random.nextBoolean()) {
+            return it;
+        }
+        ImmutableList.Builder<SystemSpec> systems = ImmutableList.builder();
+        for (SystemSpec spec : it.systems()) {
+            SystemSpec next = spec;
+            if (!spec.supervision().health().isEmpty() && !spec.isFollower()) {
+                boolean role = random.nextBoolean();
+                if (role) {
+                    next = withCheck(next, true, 0);
+                }
+                if (!role || random.nextBoolean()) {
+                    // The first two together tie with the third.
+                    for (int penalty = 1; penalty <= 3; penalty++) {
+                        next = withCheck(next, false, penalty);
+                    }
+                }
+            }
+            systems.add(next);
+        }
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
+    }
+
+    /** Adds a role check, or a check with a penalty. */
+    static SystemSpec withCheck(SystemSpec spec, boolean role, int penalty) {
+        Supervision it = spec.supervision();
+        HealthCheck check =
+                check(
+                        role ? "primary" : "worker" + penalty,
+                        2,
+                        role ? Fitness.UNFIT : Fitness.AVOIDED);
+        return spec.with(
+                it.withHealth(
+                        ImmutableList.<HealthCheck>builder()
+                                .addAll(it.health())
+                                .add(check.with(role, penalty))
+                                .build()));
+    }
+
     private static HealthCheck check(String process, int riseAndFall, Fitness failure) {
         return new HealthCheck(
                 HealthCheck.Kind.PROCESS,

@@ -1,12 +1,19 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
+import flip.lab.check.Violation;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.View;
 import flip.systems.Event;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Plan;
+import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +33,9 @@ final class SimHealthChecks {
     private final Set<Target> failing = new LinkedHashSet<>();
     private final Map<String, Event.Checked> hostFindings = new TreeMap<>();
     private final Map<String, Integer> failures = new TreeMap<>();
+
+    /** Whether a check fails outside the faults, too. So a calm cluster has standbys and ties. */
+    private final Map<Target, Boolean> lasting = new HashMap<>();
 
     /** Grows with each plan and each end of the process, so that earlier timers do nothing. */
     private int era;
@@ -62,13 +72,44 @@ final class SimHealthChecks {
         }
         if (!host.isPaused()) {
             Optional<String> failure =
-                    failing.contains(target) ? Optional.of("by chance") : Optional.empty();
+                    failing.contains(target) != failsWhenCalm(target)
+                            ? Optional.of("by chance")
+                            : Optional.empty();
             report(List.of(new Event.Probed(target.system(), id, failure)));
         }
         simulation.after(target.check().interval().toNanos(), () -> probe(target, id, mine));
     }
 
-    /** Lets each try of a check fail. */
+    private boolean failsWhenCalm(Target target) {
+        return (target.check().role() || target.check().penalty() > 0)
+                && lasting.computeIfAbsent(
+                        target,
+                        it ->
+                                simulation
+                                        .random(host.id() + " " + it.system() + " " + it.check())
+                                        .nextBoolean());
+    }
+
+    /** I6: a calm cluster knows the true role and penalty of this host. */
+    void requireReported(View view, ClusterSpec document) {
+        for (SystemSpec spec : document.systems().values()) {
+            List<HealthCheck> failed =
+                    spec.supervision().health().stream()
+                            .filter(it -> failsWhenCalm(new Target(spec.name(), it)))
+                            .toList();
+            HealthCondition report = view.health(host.id(), spec.name());
+            boolean isTrue =
+                    report.penalty() == failed.stream().mapToInt(HealthCheck::penalty).sum()
+                            && Primaries.lacksRole(spec, view, host.id())
+                                    == failed.stream().anyMatch(HealthCheck::role);
+            if (!isTrue && spec.servers().contains(host.id())) {
+                throw new Violation(
+                        "I6", host.id() + " fails " + failed + ", but reports " + report);
+            }
+        }
+    }
+
+    /** Lets each try of a check fail. A check that fails in calm times passes instead. */
     void fail(String system, HealthCheck check) {
         failing.add(new Target(system, check));
         failures.merge(system, 1, Integer::sum);
@@ -93,9 +134,11 @@ final class SimHealthChecks {
 
     /** Longest time until the host is fit again: {@code rise}, and the documented flap damping. */
     Duration longestRecovery() {
-        int most = failures.values().stream().reduce(0, Math::max);
-        long penaltySeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
-        return INTERVAL.multipliedBy(most == 0 ? 0 : 3).plusSeconds(penaltySeconds);
+        int most =
+                failures.values().stream().reduce(0, Math::max)
+                        + (lasting.containsValue(true) ? 1 : 0);
+        long pauseSeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
+        return INTERVAL.multipliedBy(most == 0 ? 0 : 3).plusSeconds(pauseSeconds);
     }
 
     private void report(Collection<? extends Event.Report> reports) {

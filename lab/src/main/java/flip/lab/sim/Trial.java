@@ -4,6 +4,9 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -40,6 +43,7 @@ final class Trial {
                 swarm.elections()
                         ? ElectionChaos.drawFollowers(plan.simConfig(), simulation.random("follow"))
                         : plan.simConfig();
+        simConfig = SimConfigs.withRolesAndPenalties(simConfig, simulation.random("roles"));
         cluster = new Cluster(simulation, maker, rules, simConfig);
         cluster.segment().drawWhetherShared();
         chaos = new Chaos(cluster, plan);
@@ -64,8 +68,9 @@ final class Trial {
         try {
             tellPlan();
             phases();
-            // I15 wants a new owner for all data, but a path may have no further candidate.
-            if (!cluster.simConfig().hasFollower()) {
+            // I15 wants a new owner for all data, but there may be no further leader or primary.
+            if (!cluster.simConfig().hasFollower()
+                    && cluster.simConfig().systems().stream().noneMatch(SystemSpec::hasRoleCheck)) {
                 new DegradedPhase(cluster).run(simulation.random("degraded"));
             }
         } catch (Violation found) {
@@ -221,6 +226,11 @@ final class Trial {
         }
         cluster.checks().noLoss().require(left.connected(), bound.toMillis() + " ms");
         requireLeaders(left, well.minus(look));
+        View view = cluster.checks().chosenViews().highest().orElseThrow();
+        ClusterSpec document = cluster.document(view.configVersion());
+        left.connected().stream()
+                .filter(view::isUp)
+                .forEach(it -> cluster.host(it).health().requireReported(view, document));
         boundUsed = Math.max(boundUsed, (double) waited.toNanos() / bound.toNanos());
         String words = "converged after " + waited.toMillis() + " of " + bound.toMillis() + " ms";
         simulation.trace().log(simulation.nowNanos(), "!", () -> words);

@@ -146,7 +146,12 @@ public record View(
 
     /** Agreed fitness of a server for a system. */
     public Fitness fitness(ServerId server, String system) {
-        return conditionsOf(server).healthOf(system).fitness();
+        return health(server, system).fitness();
+    }
+
+    /** What a server reports for a system; fit if it reports nothing. */
+    public HealthCondition health(ServerId server, String system) {
+        return conditionsOf(server).healthOf(system);
     }
 
     /** Returns whether the server may be given data: it is up, and not leaving. */

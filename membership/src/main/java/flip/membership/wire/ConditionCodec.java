@@ -9,6 +9,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,6 +19,9 @@ import java.util.function.Function;
 public final class ConditionCodec {
     /** The index in this list is what is written. */
     private static final ImmutableList<Fitness> FITNESS = ImmutableList.copyOf(Fitness.values());
+
+    private static final ImmutableList<ServiceRole> ROLES =
+            ImmutableList.copyOf(ServiceRole.values());
 
     private static final WireList<Map.Entry<String, HealthCondition>> HEALTH =
             new WireList<>(
@@ -73,7 +77,9 @@ public final class ConditionCodec {
         write(
                 out,
                 new ServerConditions(
-                        ImmutableSortedMap.of(system, HealthCondition.FIT),
+                        ImmutableSortedMap.of(
+                                system,
+                                HealthCondition.FIT.withPenalty(HealthCondition.MAX_PENALTY)),
                         ImmutableSortedSet.of(system),
                         hasFence ? ImmutableSortedSet.of(fence) : ImmutableSortedSet.of()));
         return out.toBytes().length + 1; // The length of a long reason takes a second byte.
@@ -97,6 +103,8 @@ public final class ConditionCodec {
         out.octet(FITNESS.indexOf(entry.getValue().fitness()));
         out.text(entry.getValue().reason(), HealthCondition.MAX_REASON_BYTES);
         out.flag(entry.getValue().standby());
+        out.number(entry.getValue().penalty());
+        out.octet(ROLES.indexOf(entry.getValue().role()));
     }
 
     private static Map.Entry<String, HealthCondition> readHealth(WireReader in)
@@ -106,7 +114,21 @@ public final class ConditionCodec {
                 new HealthCondition(
                         FITNESS.get(in.choice(FITNESS.size() - 1, "a fitness")),
                         in.text("a condition's reason", HealthCondition.MAX_REASON_BYTES),
-                        in.flag("whether a server stands by")));
+                        in.flag("whether a server stands by"),
+                        readPenalty(in),
+                        ROLES.get(in.choice(ROLES.size() - 1, "a role"))));
+    }
+
+    private static int readPenalty(WireReader in) throws WireException {
+        long penalty = in.number("a penalty");
+        if (penalty > HealthCondition.MAX_PENALTY) {
+            throw in.refusal(
+                    "a penalty must be at most "
+                            + HealthCondition.MAX_PENALTY
+                            + ", not "
+                            + penalty);
+        }
+        return (int) penalty;
     }
 
     private static void writeFence(WireWriter out, Fence fence) {

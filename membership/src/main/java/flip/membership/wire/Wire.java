@@ -18,7 +18,7 @@ public final class Wire {
      * First byte of each message. Others are refused, so a new number needs all servers to restart
      * at once. Additions keep the number.
      */
-    public static final int VERSION = 5;
+    public static final int VERSION = 6;
 
     /**
      * Longest message in bytes. It has room for two of the largest views, or for one configuration.

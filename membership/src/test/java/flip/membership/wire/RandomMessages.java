@@ -26,6 +26,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
@@ -335,7 +336,14 @@ final class RandomMessages {
         Fitness fitness = oneOf(Fitness.values());
         return new ServerConditions(
                 ImmutableSortedMap.of(
-                        text(9), new HealthCondition(fitness, text(200), random.nextBoolean())),
+                        text(9),
+                        new HealthCondition(
+                                fitness,
+                                text(200),
+                                random.nextBoolean(),
+                                random.nextInt(HealthCondition.MAX_PENALTY + 1),
+                                List.of(ServiceRole.values())
+                                        .get(random.nextInt(ServiceRole.values().length)))),
                 ImmutableSortedSet.copyOf(list(3, () -> text(9))),
                 ImmutableSortedSet.copyOf(
                         list(

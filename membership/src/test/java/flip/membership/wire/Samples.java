@@ -27,6 +27,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
@@ -257,7 +258,9 @@ public final class Samples {
 
     private static ServerConditions conditions() {
         return new ServerConditions(
-                ImmutableSortedMap.of("ip", new HealthCondition(Fitness.UNFIT, "no", true)),
+                ImmutableSortedMap.of(
+                        "ip",
+                        new HealthCondition(Fitness.AVOIDED, "no", true, 300, ServiceRole.STANDBY)),
                 ImmutableSortedSet.of("web"),
                 ImmutableSortedSet.of(new Fence("ip", FLIP, new Incarnation(11, 2))));
     }

@@ -44,7 +44,7 @@ class WireFormatTest {
         assertThatThrownBy(() -> Wire.decode(bytes))
                 .isInstanceOf(WireException.class)
                 .hasMessage(
-                        "the version of the format must be 5, not 3, at byte 0: "
+                        "the version of the format must be 6, not 3, at byte 0: "
                                 + "this server runs an older or a newer flip");
     }
 
@@ -54,12 +54,12 @@ class WireFormatTest {
         assertThat(Wire.isStateOfOtherVersion(bytes)).isFalse();
         assertThat(Wire.isStateOfOtherVersion(new byte[0])).isFalse();
 
-        bytes[0] = 7;
+        bytes[0] = 8;
 
         assertThat(Wire.isStateOfOtherVersion(bytes)).isTrue();
         assertThatThrownBy(() -> Wire.decodeState(bytes))
                 .hasMessage(
-                        "the version of the format must be 6, not 7, at byte 0: "
+                        "the version of the format must be 7, not 8, at byte 0: "
                                 + "this server runs an older or a newer flip");
     }
 

@@ -77,6 +77,12 @@ public record HealthCheck(
         }
     }
 
+    /** The same check with another role and penalty. */
+    public HealthCheck with(boolean role, int penalty) {
+        return new HealthCheck(
+                kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http);
+    }
+
     /** Identifies this check among those of its system. It changes with each setting. */
     public long id() {
         return Wire.digest(

@@ -82,6 +82,23 @@ public record Supervision(
                 scriptTimeout);
     }
 
+    /** The same with other health checks. */
+    public Supervision withHealth(ImmutableList<HealthCheck> health) {
+        return new Supervision(
+                health,
+                releasesWhenAllFail,
+                failback,
+                check,
+                checkInterval,
+                run,
+                restart,
+                change,
+                fence,
+                fenceTimeout,
+                follow,
+                scriptTimeout);
+    }
+
     /** All programs that are configured. */
     public List<Program> programs() {
         Stream<Program> checks =

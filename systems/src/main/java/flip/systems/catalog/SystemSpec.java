@@ -113,6 +113,11 @@ public record SystemSpec(
         return supervision.follow().isPresent();
     }
 
+    /** Returns whether only a primary may hold the data. */
+    public boolean hasRoleCheck() {
+        return supervision.health().stream().anyMatch(HealthCheck::role);
+    }
+
     /** Finds the group that has this name, or a datum with this id. */
     public Optional<DataGroup> groupOf(String datum) {
         return groups.stream()

@@ -9,6 +9,7 @@ import com.google.common.collect.Sets;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
@@ -269,12 +270,17 @@ public final class DocumentDraft {
                     move.to().isEmpty()
                             || (isAnyFit(move.from(), system) && !isAnyFit(move.to(), system));
             if (isLost && !move.from().isEmpty() && !goesToNextLeader(move, next)) {
+                SystemSpec spec = next.systems().get(system);
+                boolean isOnlyPrimary =
+                        spec != null && Primaries.of(spec, view).equals(move.from());
                 throw new IllegalArgumentException(
                         "no other server is ready to take "
                                 + move.datum()
                                 + " from "
                                 + move.from().get(0)
-                                + "; `flip explain` says why");
+                                + (isOnlyPrimary
+                                        ? ", the only primary; first promote a standby"
+                                        : "; `flip explain` says why"));
             }
         }
     }
@@ -317,15 +323,22 @@ public final class DocumentDraft {
                                 Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
                         Maps.transformValues(view.conditions(), this::afterFailbacks));
         return Move.between(inForce, view, next, later).stream()
-                .filter(it -> !awaitsLock(it, next))
+                .filter(it -> !isGuess(it, next))
                 .collect(ImmutableList.toImmutableList());
     }
 
-    /** Returns whether the target is only a guess, because the leader is not known yet. */
-    private boolean awaitsLock(Move move, ClusterSpec next) {
+    /**
+     * Returns whether the target is only a guess, because the leader or the primary is not known
+     * yet.
+     */
+    private boolean isGuess(Move move, ClusterSpec next) {
         SystemSpec spec = next.systems().get(move.datum().system());
         return spec != null
-                && move.to().stream().anyMatch(it -> Leadership.lacksLock(spec, view, it));
+                && move.to().stream()
+                        .anyMatch(
+                                it ->
+                                        Leadership.lacksLock(spec, view, it)
+                                                || Primaries.lacksRole(spec, view, it));
     }
 
     private ServerConditions afterFailbacks(ServerConditions before) {
@@ -335,7 +348,8 @@ public final class DocumentDraft {
                                 before.health(),
                                 it ->
                                         !failbacks.test(it.getKey())
-                                                || it.getValue().fitness() != Fitness.WAITING)),
+                                                || it.getValue().fitness() != Fitness.WAITING
+                                                || it.getValue().role() != ServiceRole.UNKNOWN)),
                 ImmutableSortedSet.copyOf(Sets.filter(before.failed(), it -> !failbacks.test(it))),
                 before.fenced());
     }

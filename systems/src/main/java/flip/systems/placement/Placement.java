@@ -5,9 +5,11 @@ import static java.util.Comparator.comparingLong;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -32,24 +34,25 @@ import java.util.function.Predicate;
 public final class Placement {
     private final SystemSpec spec;
     private final View view;
-    private final ImmutableMap<ServerId, Fitness> fitness;
+    private final ImmutableMap<ServerId, HealthCondition> health;
     private final ImmutableList<ServerId> up;
 
     Placement(SystemSpec spec, View view) {
         this.spec = spec;
         this.view = view;
-        fitness = Maps.toMap(spec.servers(), server -> view.fitness(server, spec.name()));
+        health = Maps.toMap(spec.servers(), server -> view.health(server, spec.name()));
         up = only(spec.servers(), server -> view.isAvailable(server) && !mustRelease(server));
     }
 
     private boolean mustRelease(ServerId server) {
         return Leadership.rulesOut(spec, view, server)
+                || Primaries.rulesOut(spec, view, server)
                 || (spec.supervision().releasesWhenAllFail()
-                        && fitness(server).compareTo(Fitness.RISING) >= 0);
+                        && health(server).fitness().compareTo(Fitness.RISING) >= 0);
     }
 
-    private Fitness fitness(ServerId server) {
-        return Objects.requireNonNull(fitness.get(server));
+    private HealthCondition health(ServerId server) {
+        return Objects.requireNonNull(health.get(server));
     }
 
     /**
@@ -116,6 +119,15 @@ public final class Placement {
         if (Leadership.rulesOut(spec, view, server)) {
             return spec.supervision().follow().map(path -> "not the leader of " + path);
         }
+        if (Primaries.rulesOut(spec, view, server)) {
+            return Optional.of("a standby");
+        }
+        if (spec.hasRoleCheck()
+                && view.fitness(server, spec.name()) == Fitness.FIT
+                && view.isStandby(server, spec.name())) {
+            return Optional.of("a second primary")
+                    .filter(it -> !new Placement(spec, view).eligible(group).contains(server));
+        }
         return switch (view.fitness(server, spec.name())) {
             case UNFIT, RISING -> Optional.of("unfit");
             case AVOIDED -> Optional.of("avoided");
@@ -151,30 +163,40 @@ public final class Placement {
         if (able.isEmpty()) {
             return allowed;
         }
-        List<Fitness> found = able.stream().map(this::fitness).distinct().sorted().toList();
+        ImmutableSortedSet<HealthCondition> found =
+                able.stream()
+                        .map(this::health)
+                        .collect(
+                                ImmutableSortedSet.toImmutableSortedSet(
+                                        HealthCondition.BEST_FIRST));
         ImmutableList<ServerId> active =
                 only(
                         able,
                         server ->
                                 !view.isStandby(server, spec.name())
                                         && found.stream()
-                                                .noneMatch(it -> it.isBetterThan(fitness(server))));
+                                                .noneMatch(it -> it.isBetterThan(health(server))));
         if (!active.isEmpty()) {
             return active;
         }
         // A switch that comes back reaches the servers one by one, so a rising server is no better
         // yet.
-        return found.get(0) == Fitness.RISING
+        return found.first().fitness() == Fitness.RISING
                 ? able
-                : only(able, server -> fitness(server) == found.get(0));
+                : only(
+                        able,
+                        server ->
+                                HealthCondition.BEST_FIRST.compare(health(server), found.first())
+                                        == 0);
     }
 
     /**
-     * Returns whether a server gets the group if it is the fittest: neither an order nor a failure
-     * keeps it away.
+     * Returns whether a server gets the group if it is the fittest: no order, role or failure keeps
+     * it away.
      */
     public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
         return group.blockingConstraint(server).isEmpty()
+                && !Primaries.lacksRole(spec, view, server)
                 && !view.isExcluded(server, spec.name(), group.name());
     }
 

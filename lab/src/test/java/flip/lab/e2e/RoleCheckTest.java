@@ -1,0 +1,45 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Real addresses follow the primary of a service, and the commands say what is true. */
+@NeedsNamespaces
+class RoleCheckTest {
+    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+
+    @Test
+    void theAddressesFollowThePrimaryThroughASwitchOver() throws IOException {
+        long begun = System.nanoTime();
+        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
+        String check =
+                fixture.script("primary", "#!/bin/sh\ntest -e \"$0.$FLIP_SERVER\"\n", "rwx------");
+        file.with("ip", "{'health': [{'command': '%s -q', 'role': true}]}".formatted(check));
+        fixture.agents().startAll();
+        fixture.awaitProblem("flip2", "on no server: no server that is up passes the role check");
+        assertThat(fixture.lab().timeline().since(begun)).isEmpty();
+
+        Path first = Files.createFile(Path.of(check + ".flip"));
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.awaitStatus("flip2", it -> it.problems().isEmpty() && it.failuresTolerated() == 0);
+        assertThat(fixture.ask("flip2", "status")).contains("primary of ip", "standby of ip");
+        assertThat(fixture.ask("flip2", "explain", "ip", FIRST))
+                .contains("follows the primary", "to no server if flip fails");
+        assertThat(fixture.refused("flip2", "move", "ip", FIRST, "flip1")).contains("a standby");
+        assertThat(fixture.refused("flip2", "drain", "flip")).contains("promote");
+
+        Files.createFile(Path.of(check + ".flip1"));
+        fixture.awaitProblem("flip2", "ip has 2 primaries");
+        fixture.awaitAnswer(FIRST, "flip");
+        Files.delete(first);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.awaitStatus("flip2", it -> it.problems().isEmpty());
+        fixture.assertNeverOnTwoSince(begun);
+    }
+}

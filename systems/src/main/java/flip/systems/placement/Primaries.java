@@ -1,0 +1,54 @@
+package flip.systems.placement;
+
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.View;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.SystemSpec;
+import java.util.List;
+
+/**
+ * Reads from a view which servers pass the role checks of a system.
+ *
+ * <p>Just after a role check is configured, the reports are missing. Until a primary is known, a
+ * server without a report keeps its data, but acquires none.
+ */
+public final class Primaries {
+    private Primaries() {}
+
+    /** Servers that report the role of a primary; none if the system has no role check. */
+    public static List<ServerId> of(SystemSpec spec, View view) {
+        return spec.hasRoleCheck()
+                ? spec.servers().stream()
+                        .filter(it -> view.isUp(it) && !lacksRole(spec, view, it))
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns whether the system needs a primary, and the server is not known to be one. */
+    public static boolean lacksRole(SystemSpec spec, View view, ServerId server) {
+        return spec.hasRoleCheck()
+                && view.health(server, spec.name()).role() != ServiceRole.PRIMARY;
+    }
+
+    /** Returns whether the plan must give the server nothing, because it is no primary. */
+    static boolean rulesOut(SystemSpec spec, View view, ServerId server) {
+        return lacksRole(spec, view, server)
+                && (view.health(server, spec.name()).role() == ServiceRole.STANDBY
+                        || !of(spec, view).isEmpty());
+    }
+
+    /** Says why a group of a system with a role check is on no server. */
+    public static String whyUnowned(SystemSpec spec, View view, DataGroup group) {
+        return of(spec, view).stream()
+                .findFirst()
+                .map(
+                        it ->
+                                "the primary "
+                                        + it
+                                        + " is "
+                                        + Placement.obstacle(spec, view, it, group)
+                                                .orElse("not ready"))
+                .orElse("no server that is up passes the role check");
+    }
+}

@@ -1,0 +1,273 @@
+package flip.systems;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.Notice;
+import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A datum whose checks have a role or a penalty. Its home is a, and c does not carry it. */
+class RoleAndPenaltyTest {
+    private static final Duration A_MOMENT = Duration.ofMillis(200);
+    private static final Duration A_WHILE = Duration.ofSeconds(10);
+    private static final HealthCheck ROLE = check("primary", Fitness.UNFIT).with(true, 0);
+    private static final HealthCheck LIGHT = check("light", Fitness.AVOIDED).with(false, 10);
+    private static final HealthCheck MEDIUM = check("medium", Fitness.AVOIDED).with(false, 20);
+    private static final HealthCheck HEAVY = check("heavy", Fitness.AVOIDED).with(false, 25);
+
+    private final Map<String, ClusterSpec> documents = new HashMap<>();
+    private ClusterSpec file = Given.documented();
+    private NodeCluster all = new NodeCluster(file, this::read);
+    private boolean releases;
+    private Duration failback = Duration.ZERO;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theDatumFollowsEachPrimaryAtOnceAndStandbysAreFit(boolean releasesWhenAllFail) {
+        releases = releasesWhenAllFail;
+        failback = Supervision.MANUAL;
+        start(ROLE);
+
+        for (String server : List.of("b", "a", "b", "a", "b", "a")) {
+            assertThat(all.table()).isEmpty();
+            pass(server, ROLE);
+            assertOn(server);
+            fail(server, ROLE);
+            assertThat(all.testNode(server).node().healthProblems().values()).isEmpty();
+        }
+
+        assertThat(all.testNode("c").notices)
+                .extracting(Notice::sentence)
+                .noneMatch(it -> it.matches(".*(fit for|avoided|failback).*"))
+                .contains("b is a primary of ip", "b stands by for ip: process primary: no");
+    }
+
+    @Test
+    void anUnfitPrimaryDoesNotLoseTheDatumToAStandby() {
+        start(ROLE);
+        fail("a", ROLE);
+        pass("b", ROLE);
+
+        tell("b", new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
+
+        assertOn("b");
+    }
+
+    @Test
+    void aFormerPrimaryThatComesBackLeavesTheDatumToTheNewOne() {
+        start(ROLE);
+        pass("a", ROLE);
+        crash("a");
+        all.passes(A_WHILE);
+        pass("b", ROLE);
+
+        all.testNode("a").starts(file, this::read, Rules.ALL);
+        pass("a", ROLE);
+        all.passes(A_WHILE);
+
+        assertOn("b");
+        assertThat(acquisitions("b")).isOne();
+        fail("b", ROLE);
+        assertOn("a");
+        assertThat(all.mostHolders).containsEntry("x", 1);
+    }
+
+    @Test
+    void aRestartedPrimaryWaitsForItsFirstResult() {
+        start(ROLE);
+        pass("a", ROLE);
+
+        crash("a");
+        all.testNode("a").starts(file, this::read, Rules.ALL);
+        all.passes(A_WHILE);
+
+        assertThat(acquisitions("a") + acquisitions("b")).isOne();
+        pass("a", ROLE);
+        assertOn("a");
+    }
+
+    @Test
+    void aNewOrChangedRoleCheckLeavesTheDatumOnThePrimary() {
+        start();
+
+        for (HealthCheck check : List.of(ROLE, check("other", Fitness.UNFIT).with(true, 0))) {
+            configure(check);
+            fail("b", check);
+            pass("a", check);
+        }
+
+        assertOn("a");
+        assertThat(acquisitions("a")).isOne();
+    }
+
+    @Test
+    void aServerAcquiresNothingBeforeANewRoleCheckHasPassed() {
+        start();
+        configure(ROLE);
+
+        fail("a", ROLE);
+
+        assertThat(all.table()).isEmpty();
+        pass("b", ROLE);
+        assertOn("b");
+    }
+
+    @Test
+    void theLeastSumOfPenaltiesWins() {
+        startWithPenalties();
+
+        fail("b", LIGHT);
+        fail("a", HEAVY);
+        assertOn("b");
+        fail("b", MEDIUM);
+        assertOn("a");
+        tell("a", new Event.Checked("ip", Fitness.AVOIDED, "a cause without a penalty"));
+        assertOn("b");
+    }
+
+    @Test
+    void aTieMovesNothing() {
+        startWithPenalties();
+        fail("b", LIGHT);
+        fail("a", HEAVY);
+        fail("a", LIGHT);
+
+        fail("b", HEAVY);
+        all.passes(A_WHILE);
+
+        assertOn("b");
+        assertThat(acquisitions("b")).isOne();
+    }
+
+    @Test
+    void aCheckThatFlapsBesideALastingFailureIsDamped() {
+        startWithPenalties();
+        fail("b", MEDIUM);
+        fail("a", LIGHT);
+
+        for (int i = 0; i < 3; i++) {
+            fail("a", HEAVY);
+            pass("a", HEAVY);
+        }
+
+        assertOn("b");
+        assertThat(acquisitions("b")).isEqualTo(2);
+        all.passes(A_WHILE);
+        assertOn("a");
+    }
+
+    @Test
+    void aLastingReasonReplacesTheFirstOne() {
+        start(ROLE);
+        tell("a", new Event.Probed("ip", ROLE.id(), Optional.of("refused")));
+
+        for (int i = 0; i < 10; i++) {
+            assertThat(reason("a")).endsWith("refused");
+            fail("a", ROLE);
+        }
+
+        assertThat(reason("a")).isEqualTo("process primary: no");
+    }
+
+    private static HealthCheck check(String name, Fitness failure) {
+        return new HealthCheck(
+                HealthCheck.Kind.PROCESS,
+                ImmutableList.of(name),
+                true,
+                A_MOMENT,
+                A_MOMENT,
+                1,
+                1,
+                failure);
+    }
+
+    private SystemSpec spec(HealthCheck... checks) {
+        return Given.stopping(Given.spec(List.of("a", "b"), "x"))
+                .with(
+                        Supervision.of(
+                                ImmutableList.copyOf(checks), releases, failback, Program.NONE));
+    }
+
+    private void startWithPenalties() {
+        start(LIGHT, MEDIUM, HEAVY);
+        for (HealthCheck check : List.of(LIGHT, MEDIUM, HEAVY)) {
+            pass("a", check);
+            pass("b", check);
+        }
+    }
+
+    private void pass(String server, HealthCheck check) {
+        tell(server, new Event.Probed("ip", check.id(), Optional.empty()));
+    }
+
+    private void fail(String server, HealthCheck check) {
+        tell(server, new Event.Probed("ip", check.id(), Optional.of("no")));
+    }
+
+    private void crash(String server) {
+        all.testNode(server).dies();
+        all.testNode(server).held.clear();
+    }
+
+    private String reason(String server) {
+        return all.testNode("c").node().view().health(Given.id(server), "ip").reason();
+    }
+
+    private void assertOn(String server) {
+        assertThat(all.table()).containsExactly("x " + server);
+    }
+
+    private void start(HealthCheck... checks) {
+        file = document(checks);
+        all = new NodeCluster(file, this::read);
+        all.allStart();
+        all.passes(A_WHILE);
+    }
+
+    private void configure(HealthCheck check) {
+        ClusterSpec next = document(check);
+        all.testNode("b").proposes(next.configuration().text());
+        all.passes(A_WHILE);
+        assertThat(all.testNode("a").node().plan().systems()).isEqualTo(next.systems());
+    }
+
+    private ClusterSpec document(HealthCheck... checks) {
+        ClusterSpec next =
+                Given.clusterSpec(
+                        documents.size(),
+                        Stream.of("a", "b", "c").map(Given::server).toList(),
+                        spec(checks));
+        documents.put(next.configuration().text(), next);
+        return next;
+    }
+
+    private ClusterSpec read(String text) {
+        return Objects.requireNonNull(documents.get(text));
+    }
+
+    private void tell(String server, Event event) {
+        all.testNode(server).step(event);
+        all.passes(A_MOMENT);
+    }
+
+    private long acquisitions(String server) {
+        return all.testNode(server).runs.stream().filter(it -> it.verb() == Verb.ALIVE).count();
+    }
+}
