@@ -14,6 +14,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
+import flip.systems.placement.Primaries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,11 @@ public final class Hooks {
 
     /** Fences that run, or whose result is on its way to the node. */
     private final Map<Fence, Future<?>> fencing = new HashMap<>();
+
+    /**
+     * Data whose planned owner has not reported its role yet, with the owners that were told last.
+     */
+    private final Map<DatumName, List<ServerId>> deferred = new HashMap<>();
 
     private Optional<Plan> told = Optional.empty();
 
@@ -103,10 +109,18 @@ public final class Hooks {
         if (!hook && !node.plugins().isAnyListener()) {
             return;
         }
+        boolean isGuess =
+                placed.owners().stream()
+                        .anyMatch(it -> Primaries.lacksRole(placed.spec(), node.plan().view(), it));
         for (ConfiguredDatum datum : placed.configuredData()) {
             DatumName name = datum.name();
-            List<ServerId> previous = told.map(it -> it.owners(name)).orElse(ImmutableList.of());
-            if (!previous.equals(placed.owners())) {
+            List<ServerId> previous =
+                    Optional.ofNullable(deferred.remove(name))
+                            .or(() -> told.map(it -> it.owners(name)))
+                            .orElse(ImmutableList.of());
+            if (isGuess) {
+                deferred.put(name, previous);
+            } else if (!previous.equals(placed.owners())) {
                 node.plugins()
                         .publish(
                                 it ->

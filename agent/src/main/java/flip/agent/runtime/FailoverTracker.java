@@ -245,7 +245,11 @@ final class FailoverTracker {
                 open.remove(system, part);
             }
         }
-        if (!groups.isEmpty() && !assigned.from().isEmpty()) {
+        // A server that came up before its role was known has acquired nothing.
+        boolean hadOwner =
+                assigned.from().stream()
+                        .anyMatch(it -> !Primaries.lacksRole(sample.spec(), before.view(), it));
+        if (!groups.isEmpty() && hadOwner) {
             OpenFailover failover =
                     new OpenFailover(
                             sample.spec(),

@@ -2,6 +2,7 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,10 @@ class RoleCheckTest {
         String check =
                 fixture.script("primary", "#!/bin/sh\ntest -e \"$0.$FLIP_SERVER\"\n", "rwx------");
         file.with("ip", "{'health': [{'command': '%s -q', 'role': true}]}".formatted(check));
+        String hook =
+                fixture.script(
+                        "hook", "#!/bin/sh\necho \"$FLIP_OWNER\" >>\"$0.log\"\n", "rwx------");
+        file.with("ip", "{'change': '%s -q'}".formatted(hook));
         fixture.agents().startAll();
         fixture.awaitProblem("flip2", "on no server: no server that is up passes the role check");
         assertThat(fixture.lab().timeline().since(begun)).isEmpty();
@@ -33,6 +38,14 @@ class RoleCheckTest {
                 .contains("follows the primary", "to no server if flip fails");
         assertThat(fixture.refused("flip2", "move", "ip", FIRST, "flip1")).contains("a standby");
         assertThat(fixture.refused("flip2", "drain", "flip")).contains("promote");
+        assertThat(fixture.ask("flip2", "events")).doesNotContain("moved from");
+        await().atMost(ClusterExtension.TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(Path.of(hook + ".log"))
+                                        .content()
+                                        .contains("flip")
+                                        .doesNotContain("flip1"));
 
         Files.createFile(Path.of(check + ".flip1"));
         fixture.awaitProblem("flip2", "ip has 2 primaries");
