@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says how to start the helper with the Java, the jar and the class archive of this process. The
+ * Says how to start the helper with the Java, the jar and the class archives of this process. The
  * options of its JVM are in {@code bin/flip}, which also checks that the archive still fits.
  */
 public final class HelperLauncher {

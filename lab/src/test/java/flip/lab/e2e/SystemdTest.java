@@ -71,7 +71,7 @@ class SystemdTest {
         assertThat(host.run("nft list ruleset")).contains("10.0.1.1 timeout");
         assertThat(host.run("cat /proc/" + AGENT + "/maps")).contains("/var/cache/flip/flip-");
         assertThat(host.run("cat /proc/$(cat /var/lib/flip/ip_driver.lock)/maps"))
-                .contains("/var/cache/flip/flip-", "/usr/lib/flip/lib/jna-");
+                .contains("/var/cache/flip/flip-helper-", "/usr/lib/flip/lib/jna-");
         assertThat(
                         host.run(
                                 "grep -hs . /proc/$(cat /var/lib/flip/ip_driver.lock)/task/*/stat | sed 's/.*) //' | cut -d' ' -f17 | sort -u"))
