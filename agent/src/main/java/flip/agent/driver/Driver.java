@@ -56,6 +56,7 @@ final class Driver implements ResidentProgram {
     private long leaseEndNanos = System.nanoTime();
 
     private boolean closed;
+    private boolean outputClosed;
     private Consumer<Event> node = event -> {};
 
     /** Whether the process has told its clock, and takes all requests. */
@@ -176,6 +177,7 @@ final class Driver implements ResidentProgram {
 
     @Override
     public void onHello(String words, long nowNanos) {
+        outputClosed = false;
         leases.begin();
         will.begins(words);
         askForClock(ReplyDeadline.prompt(replyTimeout, false, nowNanos), nowNanos);
@@ -262,7 +264,7 @@ final class Driver implements ResidentProgram {
             // ends.
             askForClock(ReplyDeadline.prompt(answerLimit, true, nowNanos), nowNanos);
         }
-        if (!ready) {
+        if (!ready || outputClosed) {
             fallback.serve(requests);
         }
         while (ready && !fallback.isRunning() && replace.isEmpty() && requests.isAnyWaiting()) {
@@ -293,6 +295,11 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
+    public void onOutputClosed() {
+        outputClosed = true;
+    }
+
+    @Override
     public void onExit(String reason) {
         if (wanted.orElse(false) || !requests.isIdle() || !held.isEmpty()) {
             Events.of(EventCode.DRIVER_FAILED).with("driver", name).publish("{}", reason);
@@ -301,7 +308,7 @@ final class Driver implements ResidentProgram {
         ready = false;
         nextClockNanos = Optional.empty();
         will.ends();
-        fallback.onExit();
+        fallback.forgetResults();
         requests.failSent(reason, fallback::covers);
         held.allLost(reason);
         if (!wasReady) {

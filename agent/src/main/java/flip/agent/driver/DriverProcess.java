@@ -65,6 +65,9 @@ public final class DriverProcess {
         /** Called for a line on standard error. */
         void onErrorLine(String line);
 
+        /** Called at the end of standard output, which may come well before that of the process. */
+        default void onOutputClosed(DriverProcess which) {}
+
         void ended(DriverProcess which, int exitCode);
     }
 
@@ -198,6 +201,7 @@ public final class DriverProcess {
                         listener.onLine(this, line);
                     }
                 });
+        listener.onOutputClosed(this);
         closeInput(); // Who says nothing any more is asked for nothing any more.
         try {
             if (!awaitEnd(GRACE.toMillis())) {

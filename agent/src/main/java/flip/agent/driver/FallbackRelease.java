@@ -31,7 +31,7 @@ final class FallbackRelease {
     /** The last {@code alive} of each datum that was not released since. */
     private final Map<DatumName, Run> maybeHeld = new LinkedHashMap<>();
 
-    // Results since the last end of a process.
+    // Results since the last alive, or end of a process.
     private final Set<Target> tried = new HashSet<>();
     private final Set<Target> released = new HashSet<>();
 
@@ -72,6 +72,7 @@ final class FallbackRelease {
 
     void onSent(Run run) {
         if (run.verb() == Verb.ALIVE) {
+            forgetResults();
             maybeHeld.put(nameOf(run), run);
         }
     }
@@ -82,7 +83,7 @@ final class FallbackRelease {
         }
     }
 
-    void onExit() {
+    void forgetResults() {
         tried.clear();
         released.clear();
     }

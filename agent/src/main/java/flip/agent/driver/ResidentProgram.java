@@ -58,6 +58,9 @@ public interface ResidentProgram {
     /** Returns when {@link #due} has something to do at the latest, on {@link System#nanoTime}. */
     long dueNanos();
 
+    /** Called when the process can say nothing more. That is the first sign of its end. */
+    default void onOutputClosed() {}
+
     /** Called when the process has ended or is about to, or could not be started. */
     void onExit(String reason);
 }

@@ -272,6 +272,14 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     }
 
     @Override
+    public synchronized void onOutputClosed(DriverProcess which) {
+        if (isCurrent(which)) {
+            program.onOutputClosed();
+            step();
+        }
+    }
+
+    @Override
     public synchronized void ended(DriverProcess which, int exitCode) {
         if (!isCurrent(which)) {
             return;

@@ -26,6 +26,9 @@ public final class HelperMain {
     /** Driver and watch sleep nearly always. When they wake, an address may be on two hosts. */
     private static final int NICENESS = -15;
 
+    /** Above the sockets of a hundred interfaces. */
+    private static final int HIGH_DESCRIPTOR = 250;
+
     private HelperMain() {}
 
     public static void main(String[] arguments) {
@@ -98,6 +101,10 @@ public final class HelperMain {
                 WatchThread.offer(kernel, agent);
             }
             DriverLock lock = DriverLock.open(kernel, Path.of(arguments.get(1)));
+            // Linux closes the files of a killed process from the highest descriptor down, and some
+            // sockets take 20 ms each. The agent waits for these two.
+            kernel.fcntl(1, Kernel.F_DUPFD_CLOEXEC, HIGH_DESCRIPTOR);
+            kernel.fcntl(lock.fd(), Kernel.F_DUPFD_CLOEXEC, HIGH_DESCRIPTOR);
             return lock.acquire(agent) ? new AddressDriver(kernel, log, agent, lock).run() : 1;
         }
         if (arguments.equals(List.of("watch"))) {

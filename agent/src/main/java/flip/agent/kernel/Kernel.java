@@ -34,6 +34,7 @@ public interface Kernel {
     int O_NONBLOCK = 0x800;
     int F_GETFL = 3;
     int F_SETFL = 4;
+    int F_DUPFD_CLOEXEC = 1030;
 
     // asm-generic/signal.h
     int SIGKILL = 9;

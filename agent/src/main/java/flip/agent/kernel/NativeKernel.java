@@ -35,7 +35,6 @@ public final class NativeKernel implements Kernel {
     private static final int CLOCK_BOOTTIME = 7;
     private static final int O_CLOEXEC = 0x80000;
     private static final int O_NOFOLLOW = Platform.isARM() || Platform.isPPC() ? 0x8000 : 0x20000;
-    private static final int F_DUPFD_CLOEXEC = 1030;
     private static final int LOCK_EX = 2;
     private static final int LOCK_NB = 4;
     private static final int MSG_DONTWAIT = 0x40;

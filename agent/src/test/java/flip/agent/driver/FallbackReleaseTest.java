@@ -76,6 +76,20 @@ class FallbackReleaseTest {
     }
 
     @Test
+    void eachReleaseBeginsAtTheEndOfTheOutput() {
+        endProcess();
+        runCleanup();
+        startProcess();
+        request(Verb.ALIVE, "a");
+
+        driver.onOutputClosed();
+        step();
+        runCleanup();
+
+        assertThat(cleaned).containsExactly("a", "a");
+    }
+
+    @Test
     void aDownWaitsForTheLock() {
         cleanup = runs -> Optional.empty();
         endProcess();
