@@ -89,20 +89,6 @@ final class DriverFixture implements AutoCloseable {
                 String.join(" ", argument));
     }
 
-    /** The environment in which a driver runs these lines of Perl once it has been read in. */
-    Map<String, String> changed(String... perl) {
-        try {
-            Files.writeString(
-                    folder.resolve("Changed.pm"),
-                    "package Changed; no warnings; INIT {\n"
-                            + String.join("\n", perl)
-                            + "\n}\n1;\n");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return Map.of("PERL5OPT", "-I" + folder + " -MChanged");
-    }
-
     /** The environment of a driver whose nft hangs while there is a file "hang" in the folder. */
     Map<String, String> withNftThatMayHang() throws IOException {
         new Tools(folder)
