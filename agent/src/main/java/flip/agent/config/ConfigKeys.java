@@ -83,6 +83,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     "check_interval",
                     "run",
                     "restart",
+                    "user",
                     "change",
                     "fence",
                     "fence_timeout");
@@ -98,6 +99,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     "command",
                     "interface",
                     "plugin",
+                    "user",
                     "exists",
                     "interval",
                     "timeout",

@@ -11,6 +11,7 @@ import flip.membership.protocol.Fitness;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.HealthCheck.Kind;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.RunAs;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.election.ElectionLimits;
@@ -72,7 +73,8 @@ final class SupervisionReader {
                         fence(fencesItself),
                         fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
                         Optional.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        user(fields, List.of("alive", "check", "run")));
         return follow(kind).map(written::following).orElse(written);
     }
 
@@ -209,7 +211,24 @@ final class SupervisionReader {
                         failure(check),
                         role(check),
                         check.whole("penalty", 1, HealthCheck.MAX_PENALTY).orElse(0L).intValue(),
-                        HttpOptionsReader.read(check)));
+                        HttpOptionsReader.read(check),
+                        user(check, List.of("command"))));
+    }
+
+    /** Reads "user", which needs one of the keys that name a program. */
+    private static Optional<RunAs> user(JsonFields of, List<String> programKeys) {
+        String remedy = "Write \"name\" or \"name:group\".";
+        Optional<String> text = of.text("user", remedy);
+        Optional<RunAs> user = text.flatMap(RunAs::parse);
+        if (text.isPresent() && user.isEmpty()) {
+            of.refuse("user", ProblemText.quoted(text.get()) + " is no name of a user", remedy);
+        } else if (user.isPresent() && programKeys.stream().noneMatch(of::has)) {
+            of.refuse(
+                    "user",
+                    "nothing here would run as this user",
+                    "Write it on a \"command\" check, or on a system with alive, check or run.");
+        }
+        return user;
     }
 
     private static Fitness failure(JsonFields check) {

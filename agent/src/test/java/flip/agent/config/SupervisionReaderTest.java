@@ -11,6 +11,7 @@ import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.RunAs;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
@@ -48,6 +49,9 @@ class SupervisionReaderTest {
         'health': [{'http': 'ftp://x'}]             # Write a URL
         'health': [{'file': 'here'}]                # absolute path
         'health': [{'command': 'a | b'}]            # no shell reads command
+        'user': 'www data'                          # is no name of a user
+        'user': '--help'                            # is no name of a user
+        'health': [{'tcp': 'x:1', 'user': 'www'}]   # nothing here would run as this user
         'check': []                                 # must begin with the name
         'fence': 'flip/jobs'                        # must begin with the name
         'alive': 'up'                               # cannot be used together
@@ -234,5 +238,16 @@ class SupervisionReaderTest {
                                                             Files.exists(
                                                                     Path.of("/proc", pid, "exe"))));
         }
+    }
+
+    @Test
+    void aSystemAndACheckEachHaveTheirOwnUser() {
+        Supervision read =
+                read(
+                        "'user': 'app', 'health': [{'command': 'a', 'user': 'db:adm'}, {'command': 'b'}]");
+
+        assertThat(read.user()).contains(new RunAs("app", Optional.empty()));
+        assertThat(read.health().get(0).user()).contains(new RunAs("db", Optional.of("adm")));
+        assertThat(read.health().get(1).user()).isEmpty();
     }
 }

@@ -185,6 +185,7 @@ final class SimConfigs {
                         new Program(ImmutableList.of("reset")),
                         timeout,
                         it.follow(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 }

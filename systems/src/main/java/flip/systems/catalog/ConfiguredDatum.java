@@ -24,12 +24,13 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
     public boolean worksLike(ConfiguredDatum other) {
         return spec.steps().equals(other.spec.steps())
                 && (spec.steps().size() > 1 || runsLike(other))
+                && hasUserOf(other)
                 && datum.equals(other.datum);
     }
 
     /** Returns whether both start the same job, or none. */
     public boolean runsLike(ConfiguredDatum other) {
-        return spec.supervision().run().equals(other.spec.supervision().run());
+        return spec.supervision().run().equals(other.spec.supervision().run()) && hasUserOf(other);
     }
 
     /** Returns the same datum under a newer configuration that has it unchanged. */
@@ -43,6 +44,11 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
         return spec.steps().size() == others.size()
                 && IntStream.range(0, others.size())
                         .allMatch(at -> spec.steps().get(at).releasesLike(others.get(at)))
+                && hasUserOf(other)
                 && datum.equals(other.datum);
+    }
+
+    private boolean hasUserOf(ConfiguredDatum other) {
+        return spec.supervision().user().equals(other.spec.supervision().user());
     }
 }

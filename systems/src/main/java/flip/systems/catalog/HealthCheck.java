@@ -6,6 +6,7 @@ import flip.membership.protocol.Fitness;
 import flip.membership.wire.Wire;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Check whether a server may have the data of a system (docs/guides/health.md).
@@ -20,6 +21,7 @@ import java.util.List;
  * @param role whether the check tells the primary from the standbys. Then its failure is no fault
  * @param penalty weight of a failure among avoided servers; 0 if the check has none
  * @param http what an http check accepts
+ * @param user user of a command, if it is not that of the agent
  */
 public record HealthCheck(
         Kind kind,
@@ -32,11 +34,12 @@ public record HealthCheck(
         Fitness failure,
         boolean role,
         int penalty,
-        HttpOptions http) {
+        HttpOptions http,
+        Optional<RunAs> user) {
     /** Highest penalty of one check. */
     public static final int MAX_PENALTY = 1000;
 
-    /** Makes a check without a role, a penalty or options for http. */
+    /** Makes a check without a role, a penalty, a user or options for http. */
     public HealthCheck(
             Kind kind,
             ImmutableList<String> words,
@@ -57,7 +60,8 @@ public record HealthCheck(
                 failure,
                 false,
                 0,
-                HttpOptions.DEFAULT);
+                HttpOptions.DEFAULT,
+                Optional.empty());
     }
 
     /** Thing that is checked. */
@@ -80,7 +84,8 @@ public record HealthCheck(
     /** The same check with another role and penalty. */
     public HealthCheck with(boolean role, int penalty) {
         return new HealthCheck(
-                kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http);
+                kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http,
+                user);
     }
 
     /** Identifies this check among those of its system. It changes with each setting. */
@@ -97,7 +102,8 @@ public record HealthCheck(
                                 failure,
                                 role,
                                 penalty,
-                                http)
+                                http,
+                                user.map(RunAs::toString).orElse(""))
                         .toString());
     }
 

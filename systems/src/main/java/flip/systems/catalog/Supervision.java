@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * @param follow path of the election whose leader gets all data
  * @param scriptTimeout time limit of {@code alive} and {@code down}, if it is not that of the
  *     system
+ * @param user user of {@code alive}, {@code down}, {@code check} and {@code run}, if it is not that
+ *     of the agent
  */
 public record Supervision(
         ImmutableList<HealthCheck> health,
@@ -34,7 +36,8 @@ public record Supervision(
         Program fence,
         Duration fenceTimeout,
         Optional<String> follow,
-        Optional<Duration> scriptTimeout) {
+        Optional<Duration> scriptTimeout,
+        Optional<RunAs> user) {
     /** Failback that waits for an operator. */
     public static final Duration MANUAL = Duration.ofSeconds(-1);
 
@@ -60,6 +63,7 @@ public record Supervision(
                 fence,
                 Duration.ofSeconds(60),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -79,7 +83,8 @@ public record Supervision(
                 fence,
                 fenceTimeout,
                 Optional.of(path),
-                scriptTimeout);
+                scriptTimeout,
+                user);
     }
 
     /** The same with other health checks. */
@@ -96,7 +101,8 @@ public record Supervision(
                 fence,
                 fenceTimeout,
                 follow,
-                scriptTimeout);
+                scriptTimeout,
+                user);
     }
 
     /** All programs that are configured. */
