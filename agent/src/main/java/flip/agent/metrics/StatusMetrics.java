@@ -96,9 +96,7 @@ final class StatusMetrics {
         self.checks()
                 .forEach(
                         (system, check) -> {
-                            if (!check.role().isEmpty()) {
-                                primary.add(check.role().equals("primary"), "system", system);
-                            }
+                            primary.add(check.role().equals("primary"), "system", system);
                             penalty.add(check.penalty(), "system", system);
                         });
     }

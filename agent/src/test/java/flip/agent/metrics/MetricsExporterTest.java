@@ -59,7 +59,7 @@ class MetricsExporterTest {
 
         assertThat(scrape(""))
                 .contains("flip_primary{system=\"db\"} 1", "flip_penalty{system=\"web\"} 30")
-                .doesNotContain("flip_primary{system=\"web\"}");
+                .contains("flip_primary{system=\"web\"} 0");
     }
 
     private StatusReport read() {
