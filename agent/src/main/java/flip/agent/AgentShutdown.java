@@ -151,8 +151,8 @@ final class AgentShutdown {
     }
 
     /**
-     * Longest time that the down scripts of all data of this server may take, with a limited number
-     * at a time.
+     * Longest time that the releases of all data of this server may take, with a limited number at
+     * a time.
      */
     static Duration longestRelease(ServerId self, ClusterSpec clusterSpec) {
         Duration longest = Duration.ZERO;
@@ -162,7 +162,9 @@ final class AgentShutdown {
             }
             int data = system.groups().stream().mapToInt(group -> group.data().size()).sum();
             int turns = (data + system.parallel() - 1) / system.parallel();
-            longest = longest.plus(system.timeout().plus(KILL_GRACE).multipliedBy(turns));
+            Duration turn =
+                    system.totalTimeout().plus(KILL_GRACE.multipliedBy(system.steps().size()));
+            longest = longest.plus(turn.multipliedBy(turns));
         }
         return longest;
     }

@@ -2,6 +2,7 @@ package flip.systems;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
@@ -36,6 +37,11 @@ public record Run(
     /** Configured name of the script, or of the driver. */
     public String script() {
         return resourceAgent.name(verb);
+    }
+
+    /** The step that this run acquires or releases. */
+    public Step step() {
+        return resourceAgent.step();
     }
 
     /** Returns this run with one more variable in its environment. */

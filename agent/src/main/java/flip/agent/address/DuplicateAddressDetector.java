@@ -6,7 +6,9 @@ import flip.agent.config.WatchedAddresses;
 import flip.systems.Run;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +27,7 @@ public final class DuplicateAddressDetector {
     private final Set<DatumName> names = new TreeSet<>();
 
     private ImmutableSet<DatumName> configured = ImmutableSet.of();
+    private Map<String, SystemSpec> systems = Map.of();
 
     /**
      * Makes the set. It is empty until a cluster spec is in force.
@@ -42,6 +45,7 @@ public final class DuplicateAddressDetector {
         names.retainAll(all);
         names.addAll(Sets.difference(all, configured));
         configured = all;
+        systems = inForce.systems();
     }
 
     /** Looks which addresses are held by now. */
@@ -57,7 +61,11 @@ public final class DuplicateAddressDetector {
      * @param answer gets the hardware address of another machine that has it, if there is one
      */
     public boolean probe(Run run, Consumer<Optional<String>> answer) {
-        if (run.verb() != Verb.ALIVE || !names.contains(new DatumName(run.system(), run.datum()))) {
+        SystemSpec spec = systems.get(run.system());
+        if (run.verb() != Verb.ALIVE
+                || spec == null
+                || spec.isLaterStep(run.step())
+                || !names.contains(new DatumName(run.system(), run.datum()))) {
             return false;
         }
 

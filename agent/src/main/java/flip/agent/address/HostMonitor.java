@@ -17,7 +17,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.net.InetAddress;
@@ -425,10 +424,7 @@ public final class HostMonitor implements AutoCloseable {
     private ImmutableList<Problem> toolProblems(ClusterSpec present) {
         List<Problem> problems = new ArrayList<>();
         for (SystemSpec spec : present.systems().values()) {
-            for (String resourceAgent :
-                    ImmutableSet.of(
-                            spec.resourceAgent().name(Verb.ALIVE),
-                            spec.resourceAgent().name(Verb.DOWN))) {
+            for (String resourceAgent : spec.toolNames()) {
                 Optional<String> why =
                         spec.servers().contains(self)
                                 ? whyNotRun.apply(resourceAgent)
@@ -448,18 +444,19 @@ public final class HostMonitor implements AutoCloseable {
             ClusterSpec clusterSpec, ServerId self, Map<String, DriverStatus> states) {
         Map<String, String> missing = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            DriverStatus state = states.get(spec.resourceAgent().name(Verb.ALIVE));
-            if (state != null
-                    && spec.resourceAgent() instanceof ResourceAgent.Driver
-                    && spec.servers().contains(self)
-                    && !state.isReady()
-                    // On a busy host, a JVM needs more than two looks to start.
-                    && !state.startingNormally()
-                    && !state.problem().isEmpty()) {
-                missing.put(
-                        spec.name(),
-                        "this host holds nothing of system %s, because driver %s is not ready"
-                                .formatted(spec.name(), spec.resourceAgent().name(Verb.ALIVE)));
+            for (String driver : spec.driverNames()) {
+                DriverStatus state = states.get(driver);
+                if (state != null
+                        && spec.servers().contains(self)
+                        && !state.isReady()
+                        // On a busy host, a JVM needs more than two looks to start.
+                        && !state.startingNormally()
+                        && !state.problem().isEmpty()) {
+                    missing.put(
+                            spec.name(),
+                            "this host holds nothing of system %s, because driver %s is not ready"
+                                    .formatted(spec.name(), driver));
+                }
             }
         }
         return missing;

@@ -3,6 +3,7 @@ package flip.agent.api;
 import com.google.gson.annotations.SerializedName;
 import flip.agent.os.IpAddress;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 
 /** What the data of a system are, as far as flip knows. */
@@ -16,7 +17,7 @@ public enum Resource {
 
     /** Looks at each datum of the system, so keep the result. */
     public static Resource of(SystemSpec system) {
-        if (system.supervision().run().isPresent()) {
+        if (system.resourceAgent().step() == Step.JOB) {
             return JOB;
         }
         return system.groups().stream()

@@ -213,6 +213,8 @@ public record StatusReport(
      * @param failures of its script here, in a row
      * @param lastFailure reason of the last failure; empty after a success
      * @param waitsFor servers that must release the datum before this one acquires it
+     * @param steps state here of driver, scripts and job, in this order; empty unless the system
+     *     has several, and one has begun
      */
     public record DatumReport(
             String group,
@@ -221,7 +223,8 @@ public record StatusReport(
             String here,
             int failures,
             String lastFailure,
-            List<String> waitsFor) {}
+            List<String> waitsFor,
+            Map<String, String> steps) {}
 
     /**
      * One driver.

@@ -1,20 +1,24 @@
 package flip.agent.cli;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.Table;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverTimeouts;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
+import flip.systems.ReleaseReason;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.nio.file.Files;
@@ -25,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,7 +46,7 @@ final class ReleaseRuns implements AutoCloseable {
     private final Supplier<Plugins> plugins;
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
-    private final Map<String, ExecutorService> turns = new LinkedHashMap<>();
+    private final Table<String, Step, ExecutorService> turns = HashBasedTable.create();
     private volatile boolean usesPlugins;
 
     ReleaseRuns(ScriptRunner runner, DriverRegistry drivers, ReleaseList left) {
@@ -66,11 +71,7 @@ final class ReleaseRuns implements AutoCloseable {
                 .asMap()
                 .forEach(
                         (named, variants) ->
-                                all.put(
-                                        named,
-                                        CompletableFuture.supplyAsync(
-                                                () -> released(variants, sinks.apply(named)),
-                                                turns(variants.iterator().next().spec()))));
+                                all.put(named, releaseSteps(variants, sinks.apply(named))));
         return all;
     }
 
@@ -93,23 +94,47 @@ final class ReleaseRuns implements AutoCloseable {
         return configuredDatum.spec().name() + " " + configuredDatum.datum().id();
     }
 
-    private ExecutorService turns(SystemSpec system) {
-        return turns.computeIfAbsent(
-                system.name(),
-                name ->
-                        Executors.newFixedThreadPool(
-                                system.parallel(), Threads.factory("flip-release")));
+    private ExecutorService turns(SystemSpec system, Step step) {
+        return turns.row(system.name())
+                .computeIfAbsent(
+                        step,
+                        unused ->
+                                Executors.newFixedThreadPool(
+                                        system.parallel(), Threads.factory("flip-release")));
     }
 
-    /** Releases a datum in each way in which it may have been acquired. */
-    private Optional<String> released(Collection<ConfiguredDatum> variants, Consumer<String> sink) {
+    /** Releases the steps of a datum side by side, so that no address waits for a script. */
+    private CompletableFuture<Optional<String>> releaseSteps(
+            Collection<ConfiguredDatum> variants, Consumer<String> sink) {
+        SystemSpec system = variants.iterator().next().spec();
+        CompletableFuture<Optional<String>> failure =
+                CompletableFuture.completedFuture(Optional.empty());
+        for (Step step : Step.values()) {
+            if (variants.stream().anyMatch(it -> it.spec().has(step))) {
+                failure =
+                        failure.thenCombine(
+                                CompletableFuture.supplyAsync(
+                                        () -> released(variants, step, sink), turns(system, step)),
+                                (first, second) -> first.or(() -> second));
+            }
+        }
+        return failure;
+    }
+
+    /** Releases a step in each way in which it may have been acquired. */
+    private Optional<String> released(
+            Collection<ConfiguredDatum> variants, Step step, Consumer<String> sink) {
         Optional<String> failure = Optional.empty();
-        for (ConfiguredDatum configuredDatum : variants) {
-            Optional<String> reason =
-                    configuredDatum.spec().resourceAgent() instanceof ResourceAgent.Driver driver
-                            ? released(configuredDatum, driver)
-                            : failure(start(run(configuredDatum), sink).join());
-            failure = failure.or(() -> reason);
+        for (ConfiguredDatum datum : variants) {
+            for (ResourceAgent tool : datum.spec().steps()) {
+                if (tool.step() == step) {
+                    Optional<String> reason =
+                            tool instanceof ResourceAgent.Driver driver
+                                    ? released(datum, driver)
+                                    : failure(start(run(datum, tool), sink).join());
+                    failure = failure.or(() -> reason);
+                }
+            }
         }
         return failure;
     }
@@ -147,26 +172,28 @@ final class ReleaseRuns implements AutoCloseable {
                 : Optional.empty();
     }
 
-    private ScriptRun run(ConfiguredDatum configuredDatum) {
+    private ScriptRun run(ConfiguredDatum configuredDatum, ResourceAgent scripts) {
         SystemSpec system = configuredDatum.spec();
         Datum datum = configuredDatum.datum();
         // As in a start sweep, the owners are not known.
         Map<String, String> environment =
-                ScriptEnvironment.of(
-                        Verb.DOWN.word(),
-                        left.releaseTarget().self(),
-                        system.name(),
-                        datum,
-                        left.epoch(),
-                        List.of(),
-                        List.of());
+                new TreeMap<>(
+                        ScriptEnvironment.of(
+                                Verb.DOWN.word(),
+                                left.releaseTarget().self(),
+                                system.name(),
+                                datum,
+                                left.epoch(),
+                                List.of(),
+                                List.of()));
+        environment.put(ScriptEnvironment.REASON, ReleaseReason.CLEANUP.word());
         return new ScriptRun(
                 runs.incrementAndGet(),
-                system.resourceAgent().name(Verb.DOWN),
+                scripts.name(Verb.DOWN),
                 List.of(datum.id(), datum.configJson()),
                 environment,
                 workingDirectory,
-                system.timeout(),
+                system.timeout(scripts.step()),
                 true,
                 ScriptRun.NO_LEASE);
     }

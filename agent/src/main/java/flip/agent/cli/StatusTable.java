@@ -291,15 +291,13 @@ final class StatusTable {
                 .forEach(
                         (name, system) ->
                                 system.data()
-                                        .forEach(
-                                                (id, datum) ->
-                                                        table.add(
-                                                                name,
-                                                                textColors.strong(id),
-                                                                owners(datum),
-                                                                here(datum),
-                                                                note(datum))));
+                                        .forEach((id, datum) -> addDatum(table, name, id, datum)));
         return table;
+    }
+
+    private void addDatum(Table table, String system, String id, DatumReport datum) {
+        table.add(system, textColors.strong(id), owners(datum), here(datum.here()), note(datum));
+        datum.steps().forEach((step, state) -> table.add("", "  " + step, "", here(state), ""));
     }
 
     private static String owners(DatumReport datum) {
@@ -345,12 +343,12 @@ final class StatusTable {
         return layers.kernelLease().isEmpty() ? "-" : layers.kernelLease();
     }
 
-    private String here(DatumReport datum) {
-        return switch (datum.here()) {
+    private String here(String state) {
+        return switch (state) {
             case "alive" -> textColors.good("held");
             case "down" -> textColors.faint("-");
             case "failed" -> textColors.bad("failed");
-            default -> textColors.warning(datum.here());
+            default -> textColors.warning(state);
         };
     }
 

@@ -127,6 +127,7 @@ final class AddressSystems {
                 checkSystem(system.key(), spec, cluster.object("config"));
                 int count = uses.size() - before;
                 spec.find("alive")
+                        .filter(alive -> spec.find("driver").isEmpty())
                         .ifPresent(
                                 alive ->
                                         checkCount(
@@ -141,11 +142,16 @@ final class AddressSystems {
         return TOOL.matcher(name).matches();
     }
 
+    /** Like {@link #isTool}, but also true for {@code ip_down}. */
+    static boolean isShipped(String name) {
+        return SHIPPED.matcher(name).matches();
+    }
+
     private static boolean hasUserProgram(Json.ObjectNode spec) {
         return !SupervisionReader.programs(spec).isEmpty()
                 || Stream.of("alive", "down", "driver")
                         .flatMap(key -> spec.find(key).flatMap(Json::scalar).stream())
-                        .anyMatch(name -> !SHIPPED.matcher(name).matches());
+                        .anyMatch(name -> !isShipped(name));
     }
 
     private void checkSystem(String system, Json.ObjectNode spec, Json.ObjectNode shared) {

@@ -70,6 +70,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                     "no_quorum_policy",
                     "conflict",
                     "timeout",
+                    "script_timeout",
                     "retries",
                     "retry_delay",
                     "failure_timeout",

@@ -8,6 +8,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
@@ -40,7 +41,12 @@ public record Guarantees(ImmutableList<String> sentences) {
         Multimap<ImmutableList<String>, String> systems = LinkedHashMultimap.create();
         for (SystemSpec spec : clusterSpec.systems().values()) {
             if (spec.kind() != SystemSpec.Kind.REPLICATE) { // All its servers hold the data.
-                systems.put(owners(spec, clusterSpec), spec.name());
+                systems.put(
+                        ImmutableList.<String>builder()
+                                .addAll(owners(spec, clusterSpec))
+                                .addAll(laterSteps(spec, configuration.timing()))
+                                .build(),
+                        spec.name());
             }
         }
         systems.asMap()
@@ -100,7 +106,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                                         + " hangs: until it is killed and `flip release` is run"
                                 : "until `flip release` is run there, or its agent is started"
                                         + " again");
-        if (spec.supervision().run().isPresent()) {
+        if (spec.resourceAgent().step() == Step.JOB) {
             killed =
                     "the owner's agent is killed or hangs: never. If its whole host is paused: for a moment when it wakes, so check FLIP_EPOCH";
         } else if (hasKernelLease(spec)) {
@@ -148,6 +154,40 @@ public record Guarantees(ImmutableList<String> sentences) {
                 killed,
                 "the owner's down script fails: never, no other server takes the datum. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");
+    }
+
+    /** What holds for the steps after the first. {@link #owners} speaks only of the first. */
+    private static List<String> laterSteps(SystemSpec spec, Timing timing) {
+        List<String> lines = new ArrayList<>();
+        boolean stops = spec.policy() == SystemSpec.NoQuorumPolicy.STOP;
+        if (spec.isLaterStep(Step.SCRIPTS)) {
+            lines.add(
+                    "Scripts: each run may take "
+                            + Durations.spelled(spec.timeout(Step.SCRIPTS))
+                            + ". A move waits for down. After a killed agent, down runs only at `flip release` or the next start.");
+            if (stops) {
+                lines.add(
+                        "Scripts: if the owner is cut off, a down longer than the guard of "
+                                + Durations.spelled(timing.guard())
+                                + " overlaps with the next owner's alive"
+                                + (spec.supervision().fence().isPresent()
+                                        ? ", unless the fence succeeds."
+                                        : ". A \"fence\" prevents that."));
+            }
+        }
+        if (spec.isLaterStep(Step.JOB)) {
+            lines.add(
+                    stops
+                            ? "Job: it is killed before the next owner starts. A paused host runs it for a moment when it wakes, so check FLIP_EPOCH."
+                            : "Job: it ends with its agent, but runs twice for the length of a partition.");
+        }
+        if (spec.steps().size() > 1 && spec.resourceAgent() instanceof ResourceAgent.Driver) {
+            lines.add(
+                    "No last will speaks for scripts or a job: a killed agent is replaced like a lost server, after at most "
+                            + Durations.spelled(timing.longestBinding())
+                            + ".");
+        }
+        return lines;
     }
 
     /** Returns whether flip's own driver gives every address of a system a kernel lease. */

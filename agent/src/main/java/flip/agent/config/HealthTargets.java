@@ -7,6 +7,7 @@ import flip.agent.config.json.Problems;
 import flip.agent.os.IpAddress;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck.Kind;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,8 @@ final class HealthTargets {
     static void check(JsonFields file, ClusterSpec clusterSpec) {
         Json.ObjectNode systems = file.object().object("cluster").object("system");
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            if (spec.kind() != SystemSpec.Kind.REPLICATE && !spec.supervision().run().isPresent()) {
+            if (spec.kind() != SystemSpec.Kind.REPLICATE
+                    && spec.resourceAgent().step() != Step.JOB) {
                 check(systems.object(spec.name()), spec, file.problems());
             }
         }

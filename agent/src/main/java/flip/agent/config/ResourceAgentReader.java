@@ -13,10 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Reads what acquires and releases the data of a system: {@code alive} and {@code down}, or a
- * driver.
- */
+/** Reads the steps of a system: a driver, {@code alive} and {@code down}, and a job. */
 public final class ResourceAgentReader {
     private static final String DRIVER = "driver";
     private static final String KERNEL_LEASE = "kernel_lease";
@@ -73,6 +70,10 @@ public final class ResourceAgentReader {
         return fields.has(DRIVER);
     }
 
+    boolean hasScripts() {
+        return fields.has("alive") || fields.has("down");
+    }
+
     boolean isIpDriver() {
         return fields.object()
                 .find(DRIVER)
@@ -107,7 +108,7 @@ public final class ResourceAgentReader {
         if (isDriver()) {
             steps.add(driver());
         }
-        if (fields.has("alive") || fields.has("down") || !(isDriver() || fields.has("run"))) {
+        if (hasScripts() || !(isDriver() || fields.has("run"))) {
             steps.add(
                     new ResourceAgent.Scripts(
                             script("alive", "acquires"), script("down", "releases")));
@@ -145,13 +146,20 @@ public final class ResourceAgentReader {
     }
 
     private String script(String key, String verb) {
-
+        String alternative =
+                isDriver() || fields.has("run")
+                        ? "\"/bin/true\" if there is nothing to do."
+                        : "a \"driver\" in place of \"alive\" and \"down\".";
         fields.require(
-                key,
-                "Write the name of the script that "
-                        + verb
-                        + " a datum, or a \"driver\" in place of \"alive\" and \"down\".");
-        return name(key, "Write the name of a script.");
+                key, "Write the name of the script that " + verb + " a datum, or " + alternative);
+        String name = name(key, "Write the name of a script.");
+        if (isDriver() && AddressSystems.isShipped(name)) {
+            fields.refuse(
+                    key,
+                    name + " cannot run beside a driver, which holds the datum itself",
+                    "Remove \"alive\" and \"down\", or name scripts of your own there.");
+        }
+        return name;
     }
 
     private String name(String key, String remedy) {

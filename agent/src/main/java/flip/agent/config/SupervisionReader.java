@@ -73,9 +73,20 @@ final class SupervisionReader {
                         fence(fencesItself),
                         fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
                         Optional.empty(),
-                        Optional.empty(),
+                        scriptTimeout(),
                         user(fields, List.of("alive", "check", "run")));
         return follow(kind).map(written::following).orElse(written);
+    }
+
+    private Optional<Duration> scriptTimeout() {
+        if (fields.has("script_timeout") && !fields.has("alive")) {
+            fields.problems()
+                    .ineffective(
+                            fields.place("script_timeout"),
+                            "script_timeout is only for \"alive\" and \"down\"",
+                            "Remove it, or write \"timeout\".");
+        }
+        return fields.duration("script_timeout", MIN_DURATION);
     }
 
     private Optional<String> follow(SystemSpec.Kind kind) {

@@ -15,6 +15,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.wire.ConditionCodec;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Collection;
@@ -145,7 +146,10 @@ final class SystemsReader {
         boolean job = fields.has("run");
         ImmutableList<DataGroup> groups =
                 data.read(
-                        job && !fields.has("data")
+                        job
+                                        && !fields.has("data")
+                                        && !agentReader.isDriver()
+                                        && !agentReader.hasScripts()
                                 ? ImmutableList.of(new Json.TextNode(member.position(), name))
                                 : fields.items("data", "Write a list."));
         if (fields.has("follow") && groups.stream().anyMatch(it -> !it.preferred().isEmpty())) {
@@ -162,10 +166,16 @@ final class SystemsReader {
                                         : SystemSpec.NoQuorumPolicy.FREEZE);
         Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));
         // Only written values count: a default must not switch off a fence.
+        // The kernel stops only the address, not what a script or a job has begun.
         boolean fencesItself =
                 fields.has("no_quorum_policy")
                         && policy == SystemSpec.NoQuorumPolicy.STOP
+                        && !job
+                        && !agentReader.hasScripts()
                         && agentReader.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
+        Supervision supervision = new SupervisionReader(fields).read(kind, fencesItself);
+        Duration handoverTimeout =
+                supervision.scriptTimeout().orElse(Duration.ZERO).plusSeconds(30);
         return new SystemSpec(
                 name,
                 kind,
@@ -178,11 +188,11 @@ final class SystemsReader {
                 fields.whole("retries", 0, 1000).orElse(3L).intValue(),
                 fields.duration("retry_delay", MIN_DURATION).orElse(Duration.ofSeconds(1)),
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
-                fields.duration("handover_timeout", Duration.ZERO).orElse(Duration.ofSeconds(30)),
+                fields.duration("handover_timeout", Duration.ZERO).orElse(handoverTimeout),
                 fields.whole("parallel", 1, MAX_PARALLEL)
                         .orElse(agentReader.isDriver() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
-                new SupervisionReader(fields).read(kind, fencesItself));
+                supervision);
     }
 
     /** Servers that carry the system, in the order of the roster. */

@@ -21,7 +21,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -120,8 +119,7 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
 
     private static Stream<Program> programsOf(SystemSpec spec) {
         Stream<Program> scripts =
-                Stream.of(Verb.values())
-                        .map(spec.resourceAgent()::name)
+                spec.toolNames().stream()
                         .filter(
                                 name ->
                                         !name.equals(ResourceAgent.JOBS)

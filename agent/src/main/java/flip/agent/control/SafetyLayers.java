@@ -59,7 +59,9 @@ final class SafetyLayers {
                         .findFirst()
                         .orElse("");
         return new LayersReport(
-                driver.named(), words.contains("will"), inForce(lease, spec, outdated));
+                driver.named(),
+                words.contains("will") && spec.steps().size() == 1,
+                inForce(lease, spec, outdated));
     }
 
     /** Kernel lease that the data have, if their driver offers this one. */

@@ -266,6 +266,8 @@ public final class StatusReportBuilder {
 
     private static DatumReport datum(
             String name, NodeStatus.GroupStatus group, NodeStatus.DatumStatus datum) {
+        Map<String, String> steps = new LinkedHashMap<>();
+        datum.steps().forEach((step, state) -> steps.put(lower(step), lower(state)));
         return new DatumReport(
                 name,
                 names(group.owners()),
@@ -273,7 +275,8 @@ public final class StatusReportBuilder {
                 lower(datum.state()),
                 datum.failures(),
                 datum.lastFailure().orElse(""),
-                names(group.blockedBy()));
+                names(group.blockedBy()),
+                Collections.unmodifiableMap(steps));
     }
 
     private static List<String> names(ImmutableCollection<ServerId> ids) {

@@ -1,7 +1,9 @@
 package flip.agent.hooks;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
@@ -10,12 +12,14 @@ import flip.systems.RunOutcome;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 
 /**
  * Follows the plans and runs of a node, and starts checks of data, {@code change}, {@code fence}
@@ -31,11 +36,18 @@ import java.util.concurrent.Future;
  */
 public final class Hooks {
     private final HookContext node;
+    private final Predicate<DatumName> isAlive;
     private final DatumChecks checks;
     private final ChangeHooks changes;
     private final Map<Long, Run> runs = new HashMap<>();
 
-    /** Data from the end of {@code alive} to the end of {@code down}. */
+    /** Steps from the end of {@code alive} to the end of {@code down}. */
+    private final SetMultimap<DatumName, Step> steps = HashMultimap.create();
+
+    /** Data that may lack some of their steps, each with the id of its last run. */
+    private final Map<DatumName, Long> incomplete = new LinkedHashMap<>();
+
+    /** Data from the moment when all steps are acquired, until all are released. */
     private final Set<DatumName> held = new TreeSet<>();
 
     /** Fences that run, or whose result is on its way to the node. */
@@ -48,7 +60,13 @@ public final class Hooks {
 
     private Optional<Plan> told = Optional.empty();
 
-    public Hooks(HookContext node) {
+    /**
+     * Makes the hooks.
+     *
+     * @param isAlive tells whether all steps of a datum are acquired here
+     */
+    public Hooks(HookContext node, Predicate<DatumName> isAlive) {
+        this.isAlive = isAlive;
         this.node = node;
         checks = new DatumChecks(node);
         changes = new ChangeHooks(node, held::contains);
@@ -67,12 +85,25 @@ public final class Hooks {
             return;
         }
         DatumName name = new DatumName(run.system(), run.datum());
-        boolean alive = run.verb() == Verb.ALIVE;
-        if (alive) {
-            checks.acquired(name, id);
+        if (run.verb() == Verb.ALIVE) {
+            steps.put(name, run.step());
+        } else {
+            steps.remove(name, run.step());
         }
-        if (alive ? held.add(name) : held.remove(name)) {
-            node.plugins().publish(it -> it.happened(name.system(), name.datum(), alive));
+        if (steps.containsKey(name)) {
+            incomplete.put(name, id);
+            return;
+        }
+        incomplete.remove(name);
+        if (held.remove(name)) {
+            node.plugins().publish(it -> it.happened(name.system(), name.datum(), false));
+        }
+    }
+
+    private void acquired(DatumName name, long run) {
+        checks.acquired(name, run);
+        if (held.add(name)) {
+            node.plugins().publish(it -> it.happened(name.system(), name.datum(), true));
         }
     }
 
@@ -83,6 +114,11 @@ public final class Hooks {
      *     restart
      */
     public void stepped(boolean leased, List<Fence> due) {
+        if (!incomplete.isEmpty()) {
+            Map<DatumName, Long> complete = Maps.filterKeys(incomplete, isAlive::test);
+            complete.forEach(this::acquired);
+            complete.clear();
+        }
         Plan plan = node.plan();
         if (told.isPresent() ? told.get() != plan : leased) {
             plan.groups().values().forEach(this::compare);

@@ -15,17 +15,17 @@ import flip.systems.LastWillMessages;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -53,10 +53,12 @@ final class DriverAdapter {
     private final AgentClock clock;
     private final Supplier<Moment> quorumLease;
 
-    /** For each system, the driver that acquired its data here last, and the end of its lease. */
-    private final TreeMap<String, Held> acquired = new TreeMap<>();
+    /** For each step, the driver that acquired its data here last, and the end of its lease. */
+    private final Map<SystemStep, Held> acquired = new LinkedHashMap<>();
 
     private ClusterSpec clusterSpec;
+
+    private record SystemStep(String system, Step step) {}
 
     private record Held(String driver, Moment until) {
         /**
@@ -94,9 +96,8 @@ final class DriverAdapter {
         clusterSpec = inForce;
         Set<String> named = new TreeSet<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            if (spec.servers().contains(self)
-                    && spec.resourceAgent() instanceof ResourceAgent.Driver driver) {
-                named.add(driver.named());
+            if (spec.servers().contains(self)) {
+                named.addAll(spec.driverNames());
             }
         }
         drivers.use(named, answerLimit());
@@ -127,10 +128,11 @@ final class DriverAdapter {
                 run.verb());
         if (run.verb() == Verb.ALIVE) {
             Moment now = clock.now();
-            Held held = acquired.get(run.system());
+            SystemStep step = new SystemStep(run.system(), run.step());
+            Held held = acquired.get(step);
             // A renewal for each of thousands of data would keep the driver busy.
             if (held == null || !held.driver().equals(run.script()) || held.isOver(now)) {
-                acquired.put(run.system(), new Held(run.script(), Moment.NEVER));
+                acquired.put(step, new Held(run.script(), Moment.NEVER));
                 renew();
             }
         }
@@ -138,12 +140,7 @@ final class DriverAdapter {
                 run,
                 runOutcome -> ended.accept(run.id(), runOutcome),
                 reason ->
-                        lost.accept(
-                                new Event.Lost(
-                                        run.system(),
-                                        run.datum(),
-                                        run.resourceAgent().step(),
-                                        reason)));
+                        lost.accept(new Event.Lost(run.system(), run.datum(), run.step(), reason)));
     }
 
     /**
@@ -181,8 +178,8 @@ final class DriverAdapter {
     Moment wakeAt() {
         Moment now = clock.now();
         Moment due = Moment.FOREVER;
-        for (Map.Entry<String, Held> entry : acquired.entrySet()) {
-            SystemSpec spec = clusterSpec.systems().get(entry.getKey());
+        for (Map.Entry<SystemStep, Held> entry : acquired.entrySet()) {
+            SystemSpec spec = clusterSpec.systems().get(entry.getKey().system());
             Held held = entry.getValue();
             if (spec != null && !held.isOver(now)) { // One that is over starts with an alive only.
                 DriverLease lease = lease(spec, now);
@@ -206,8 +203,8 @@ final class DriverAdapter {
     /** Renews the leases that are due. */
     void renew() {
         Moment now = clock.now();
-        for (Map.Entry<String, Held> each : acquired.entrySet()) {
-            each.setValue(renewed(each.getKey(), each.getValue(), now));
+        for (Map.Entry<SystemStep, Held> each : acquired.entrySet()) {
+            each.setValue(renewed(each.getKey().system(), each.getValue(), now));
         }
     }
 

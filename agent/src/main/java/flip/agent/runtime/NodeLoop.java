@@ -27,6 +27,7 @@ import flip.systems.LastWillMessages;
 import flip.systems.Node;
 import flip.systems.NodeExit;
 import flip.systems.NodeStatus;
+import flip.systems.NodeStatus.HoldingState;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.World;
@@ -139,7 +140,7 @@ public final class NodeLoop implements World {
                         new FailoverPublisher(nodeServices.journal()));
         HookContext access = nodeServices.access(settings.self(), this, () -> plan);
         this.health = new HealthChecks(access);
-        this.hooks = new Hooks(access);
+        this.hooks = new Hooks(access, name -> node.stateOf(name) == HoldingState.ALIVE);
         this.controlMessages =
                 nodeServices.controlMessages(settings.self(), this::clusterSpec, this::transmit);
         this.recorded = nodeServices.stepRecorder().recorded(this);

@@ -2,6 +2,7 @@ package flip.agent.runtime;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.Problem;
@@ -14,6 +15,7 @@ import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.nio.file.Path;
@@ -53,6 +55,7 @@ final class SlowReleases implements AutoCloseable {
     private final Set<DatumName> acquired = new HashSet<>();
 
     private volatile ImmutableSet<DatumName> relyingOnDown = ImmutableSet.of();
+    private ImmutableSet<String> systemsWithScripts = ImmutableSet.of();
     private volatile Duration guard = Duration.ZERO;
 
     SlowReleases(Path dataDir) {
@@ -81,13 +84,20 @@ final class SlowReleases implements AutoCloseable {
                 spec.systems().values().stream()
                         .flatMap(SlowReleases::relyingOnDown)
                         .collect(ImmutableSet.toImmutableSet());
+        systemsWithScripts =
+                ImmutableSet.copyOf(
+                        Maps.filterValues(spec.systems(), it -> it.has(Step.SCRIPTS)).keySet());
         if (slow.entrySet().removeIf(it -> !isTooSlow(it.getKey(), it.getValue()))) {
             scheduleWrite();
         }
     }
 
     void begins(Run run) {
-        runs.put(run.id(), run);
+        // One step of each datum is measured. Scripts are slower than a driver.
+        if (run.step()
+                == (systemsWithScripts.contains(run.system()) ? Step.SCRIPTS : Step.DRIVER)) {
+            runs.put(run.id(), run);
+        }
     }
 
     void ended(long id, RunOutcome outcome) {
@@ -118,12 +128,15 @@ final class SlowReleases implements AutoCloseable {
     private static Stream<DatumName> relyingOnDown(SystemSpec system) {
         if (system.policy() != SystemSpec.NoQuorumPolicy.STOP
                 || system.kind() == SystemSpec.Kind.REPLICATE
-                || system.supervision().run().isPresent()) {
+                || system.resourceAgent().step() == Step.JOB) {
             return Stream.of();
         }
         return system.groups().stream()
                 .flatMap(group -> group.data().stream())
-                .filter(datum -> !ResourceAgentReader.isLeased(datum))
+                .filter(
+                        datum ->
+                                system.isLaterStep(Step.SCRIPTS)
+                                        || !ResourceAgentReader.isLeased(datum))
                 .map(datum -> new DatumName(system.name(), datum.id()));
     }
 

@@ -9,14 +9,13 @@ import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -35,8 +34,11 @@ final class WatchAdapter {
     private final Supplier<Moment> quorumLease;
     private final Map<Long, Run> alives = new TreeMap<>();
 
-    /** Addresses from the end of {@code alive} to the begin of {@code down}. */
-    private final Set<DatumName> held = new TreeSet<>();
+    /**
+     * Addresses from the end of {@code alive} to the begin of {@code down}, with the step that
+     * holds each.
+     */
+    private final Map<DatumName, Step> held = new TreeMap<>();
 
     private ClusterSpec clusterSpec;
     private Moment announceUntil = Moment.NEVER;
@@ -67,8 +69,11 @@ final class WatchAdapter {
     /** Notes the begin of a run. */
     void begins(Run run) {
         if (run.verb() == Verb.DOWN) {
-            held.remove(new DatumName(run.system(), run.datum()));
-            watch.unwatch(run.system(), run.datum());
+            DatumName name = new DatumName(run.system(), run.datum());
+            held.remove(name, run.step());
+            if (!held.containsKey(name)) {
+                watch.unwatch(run.system(), run.datum());
+            }
         } else if (isWatched(run)) {
             alives.put(run.id(), run);
         }
@@ -83,6 +88,7 @@ final class WatchAdapter {
 
     private boolean isWatched(Run run) {
         return Optional.ofNullable(clusterSpec.systems().get(run.system()))
+                .filter(spec -> !spec.isLaterStep(run.step()))
                 .map(SystemSpec::kind)
                 .filter(kind -> WatchedAddresses.isWatched(kind, run.datum(), run.environment()))
                 .isPresent();
@@ -104,7 +110,7 @@ final class WatchAdapter {
     void ended(long id, RunOutcome runOutcome) {
         Run run = alives.remove(id);
         if (run != null && runOutcome instanceof RunOutcome.Succeeded) {
-            held.add(new DatumName(run.system(), run.datum()));
+            held.put(new DatumName(run.system(), run.datum()), run.step());
             watch.watch(run.system(), run.datum(), configOf(run));
         } else if (run != null) {
             watch.cancelExpected(run.system(), run.datum());
@@ -113,7 +119,7 @@ final class WatchAdapter {
 
     /** Tells whether an address is held here. */
     boolean holds(DatumName name) {
-        return held.contains(name);
+        return held.containsKey(name);
     }
 
     /** Passes on the lease if it has grown, and something is held or about to be. */

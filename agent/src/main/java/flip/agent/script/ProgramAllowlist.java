@@ -14,7 +14,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -96,8 +95,7 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
     public static Set<String> pathsIn(ClusterSpec clusterSpec) {
         Set<String> paths = new TreeSet<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            paths.add(spec.resourceAgent().name(Verb.ALIVE));
-            paths.add(spec.resourceAgent().name(Verb.DOWN));
+            paths.addAll(spec.toolNames());
             spec.supervision().programs().stream()
                     .filter(it -> it.arguments().isEmpty())
                     .forEach(it -> paths.add(it.name()));

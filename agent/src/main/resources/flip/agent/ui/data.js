@@ -51,7 +51,7 @@ function Row({ datum, failovers, range }) {
   return html`
     <tr>
       <th scope="row"><span class="name">${datum.id}</span> <small>${datum.system}</small></th>
-      <td><${Holder} datum=${datum} /></td>
+      <td><${Holder} datum=${datum} /><${Steps} steps=${datum.steps} /></td>
       <td><${Timeline} datum=${datum} failovers=${failovers} range=${range} /></td>
       <td>
         <div class="actions">
@@ -68,6 +68,14 @@ function Holder({ datum: { held, intended, outage } }) {
   if (outage?.certain) return html`<${State} tone="bad"><b>no server</b><//>`;
   if (outage) return html`<${State} tone="warn">not known<//>`;
   return html`<${State} tone="idle">${intended.length > 0 ? `waits for ${names(intended, 1)}` : "no server"}<//>`;
+}
+
+/** Only the steps on the server of this page are known. */
+function Steps({ steps }) {
+  const { status } = usePage();
+  return Object.entries(steps).map(
+    ([step, state]) => html`<div><small>${step}: ${state === "alive" ? "held" : state} on ${status.server}</small></div>`,
+  );
 }
 
 function Why({ datum: { system, id } }) {

@@ -93,7 +93,8 @@ public final class Reports {
                                                 health == Health.HEALTHY ? "alive" : "failed",
                                                 2,
                                                 "exit code 1",
-                                                List.of("flip"))))),
+                                                List.of("flip"),
+                                                Map.of())))),
                 Map.of(
                         "ip_driver",
                         new DriverReport(

@@ -54,7 +54,7 @@ class SupervisionReaderTest {
         'health': [{'tcp': 'x:1', 'user': 'www'}]   # nothing here would run as this user
         'check': []                                 # must begin with the name
         'fence': 'flip/jobs'                        # must begin with the name
-        'alive': 'up'                               # cannot be used together
+        'driver': 'ip_driver', 'alive': 'ip_up', 'down': 'ip_down' # cannot run beside a driver
         'failback': 'never'                         # auto, manual or a duration
                     'follow': 7                                 # Write the path of an election
                     'follow': '/my db'                          # 1 to 128 visible ASCII characters

@@ -2,10 +2,12 @@ package flip.systems.catalog;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Configured system: a named set of data, with the tool that acquires and releases them.
@@ -88,6 +90,31 @@ public record SystemSpec(
     /** Tool of the first step. It puts the datum itself on the host, such as an address. */
     public ResourceAgent resourceAgent() {
         return steps.get(0);
+    }
+
+    /** Returns whether the system has this step. */
+    public boolean has(Step step) {
+        return steps.stream().anyMatch(it -> it.step() == step);
+    }
+
+    /** Returns whether the system has this step, and another one before it. */
+    public boolean isLaterStep(Step step) {
+        return steps.get(0).step() != step && has(step);
+    }
+
+    /** Names of the drivers of all steps, including the driver of jobs. */
+    public ImmutableList<String> driverNames() {
+        return steps.stream()
+                .filter(ResourceAgent.Driver.class::isInstance)
+                .map(it -> it.name(Verb.ALIVE))
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Names of the scripts, drivers and plugins of all steps. */
+    public ImmutableSet<String> toolNames() {
+        return steps.stream()
+                .flatMap(it -> Stream.of(Verb.values()).map(it::name))
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     /**

@@ -17,7 +17,7 @@ import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.json.Problem;
-import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.io.PrintWriter;
@@ -122,10 +122,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 systems.stream()
                         .anyMatch(
                                 spec ->
-                                        spec.resourceAgent() instanceof ResourceAgent.Driver driver
-                                                && (usesOurTools(spec)
-                                                        || driver.named()
-                                                                .equals(ResourceAgent.JOBS)));
+                                        spec.has(Step.JOB)
+                                                || (spec.has(Step.DRIVER) && usesOurTools(spec)));
         if (needsHelper || !addresses.isEmpty()) {
             Finding helper = HelperCheck.finding(needsHelper, !addresses.isEmpty());
             findings.add(helper);

@@ -2,9 +2,8 @@ package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
 import flip.agent.helper.jobs.Cgroup;
-import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,8 +15,7 @@ final class JobsCheck {
     private JobsCheck() {}
 
     static List<Finding> findings(List<SystemSpec> systems, Optional<StatusReport> agent) {
-        if (systems.stream()
-                .noneMatch(it -> it.resourceAgent().name(Verb.ALIVE).equals(ResourceAgent.JOBS))) {
+        if (systems.stream().noneMatch(it -> it.has(Step.JOB))) {
             return List.of();
         }
         long pid = agent.isPresent() ? agent.get().agent().pid() : ProcessHandle.current().pid();

@@ -3,7 +3,6 @@ package flip.agent.cli.doctor;
 import flip.agent.config.Settings;
 import flip.agent.os.FileAccess;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,10 +35,7 @@ final class SandboxCheck {
             written.add(FileAccess.folderOf(settings.elections().socket()));
         }
         return new SandboxCheck(
-                systems.stream()
-                        .flatMap(spec -> Stream.of(Verb.values()).map(spec.resourceAgent()::name))
-                        .toList(),
-                written);
+                systems.stream().flatMap(spec -> spec.toolNames().stream()).toList(), written);
     }
 
     /** Warnings for a unit, by the output of {@code systemctl show}. */

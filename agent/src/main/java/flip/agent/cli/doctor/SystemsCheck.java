@@ -12,8 +12,8 @@ import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +59,7 @@ final class SystemsCheck {
         List<Finding> findings = new ArrayList<>();
         Set<String> resourceAgents = new TreeSet<>();
         for (SystemSpec spec : systems) {
-            resourceAgents.add(spec.resourceAgent().name(Verb.ALIVE));
-            resourceAgents.add(spec.resourceAgent().name(Verb.DOWN));
+            resourceAgents.addAll(spec.toolNames());
             ProgramAllowlist.missing(spec, dirs)
                     .forEach(why -> findings.add(Finding.fail("system " + spec.name(), why, "")));
         }
@@ -99,7 +98,12 @@ final class SystemsCheck {
                     : Finding.ok(check, found);
         }
         String found =
-                "is held by driver " + driver.named() + ", which releases it when the agent dies";
+                "is held by driver "
+                        + driver.named()
+                        + ", which releases it when the agent dies"
+                        + (spec.has(Step.SCRIPTS)
+                                ? "; its down script waits for `flip release`"
+                                : "");
         Optional<DriverReport> report =
                 agent.flatMap(it -> Optional.ofNullable(it.drivers().get(driver.named())));
         if (report.isEmpty()) {
