@@ -9,6 +9,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
+import flip.systems.catalog.Step;
 import java.io.PrintWriter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -123,6 +124,8 @@ final class DumpLineCodec {
             return Boolean.valueOf(word);
         } else if (type == Fitness.class) {
             return Fitness.valueOf(word);
+        } else if (type == Step.class) {
+            return Step.valueOf(word);
         } else if (type == String.class) {
             return URLDecoder.decode(word, StandardCharsets.UTF_8);
         }
