@@ -398,7 +398,7 @@ final class Agent {
     }
 
     private Thread thread(Runnable task) {
-        Thread thread = Threads.createUrgent("flip-node", task);
+        Thread thread = Threads.create("flip-node", task);
         thread.setUncaughtExceptionHandler((where, cause) -> broken.accept(cause));
         return thread;
     }

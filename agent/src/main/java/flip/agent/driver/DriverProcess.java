@@ -100,7 +100,7 @@ public final class DriverProcess {
     void begin(String name, Listener listener) {
         Thread reader = thread(name + "-answers", () -> readAnswers(listener));
         thread(name + "-errors", () -> readComplaints(listener)).start();
-        Threads.createUrgent("flip-driver-" + name + "-requests", this::write).start();
+        thread(name + "-requests", this::write).start();
         reader.start();
         thread(name + "-end", () -> awaitEnd(reader, listener)).start();
     }

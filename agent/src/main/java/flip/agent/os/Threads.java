@@ -37,25 +37,10 @@ public final class Threads {
     private Threads() {}
 
     /** Returns a thread that is not started yet. */
-    @SuppressWarnings("ThreadPriorityCheck")
     public static Thread create(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
-        // Not the priority of its maker, which scripts would inherit.
-        thread.setPriority(Thread.NORM_PRIORITY);
-
         thread.setUncaughtExceptionHandler(Threads::logFailure);
-        return thread;
-    }
-
-    /**
-     * Returns a thread that leases depend on, and that starts no scripts. Under root, it runs
-     * before them.
-     */
-    @SuppressWarnings("ThreadPriorityCheck")
-    public static Thread createUrgent(String name, Runnable task) {
-        Thread thread = create(name, task);
-        thread.setPriority(Thread.MAX_PRIORITY);
         return thread;
     }
 

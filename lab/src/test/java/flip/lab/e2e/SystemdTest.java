@@ -34,7 +34,6 @@ class SystemdTest {
             """
             #!/bin/sh
             {
-                [ "$(nice)" = 0 ] || echo priority
                 touch /etc/written && echo write
                 setpriv --reuid=65534 true && echo user
                 echo 1 >/proc/sys/net/ipv4/ip_forward && echo sysctl
@@ -76,8 +75,6 @@ class SystemdTest {
                         host.run(
                                 "grep -hs . /proc/$(cat /var/lib/flip/ip_driver.lock)/task/*/stat | sed 's/.*) //' | cut -d' ' -f17 | sort -u"))
                 .isEqualTo("-15");
-        assertThat(host.run("grep -hs flip-node /proc/" + AGENT + "/task/*/stat | cut -d' ' -f19"))
-                .startsWith("-");
         assertThat(doctor()).contains("flip.service runs `flip release`").doesNotContain("sandbox");
 
         configure(2, "/var/lib/flip", "ip_up", "10.0.2.2");
