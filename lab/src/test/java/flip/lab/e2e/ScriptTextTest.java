@@ -23,7 +23,7 @@ class ScriptTextTest {
                         file ->
                                 assertThat(Files.isExecutable(Path.of(file)))
                                         .as(file)
-                                        .isEqualTo(!file.contains("/lib/")));
+                                        .isEqualTo(!file.endsWith("/lib/ifconfig.sh")));
     }
 
     private static String sharedPart(String script) throws IOException {
