@@ -6,7 +6,6 @@ import flip.agent.helper.io.LineChannel;
 import flip.agent.helper.io.Log;
 import flip.agent.helper.jobs.JobSupervisor;
 import flip.agent.helper.watch.Watch;
-import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import flip.agent.os.JnaLoader;
@@ -21,8 +20,6 @@ import java.util.function.UnaryOperator;
 
 /** Entry point of the helper process. */
 public final class HelperMain {
-    private static final int NICE = -15;
-
     /** Driver and watch sleep nearly always. When they wake, an address may be on two hosts. */
     private static final int NICENESS = -15;
 
@@ -75,25 +72,8 @@ public final class HelperMain {
                 && Long.toString(parent.get().pid()).equals(System.getenv("FLIP_AGENT_PID"));
     }
 
-    /**
-     * The helper sleeps nearly always. When it wakes, addresses may have to go at once, also on a
-     * busy host. Priority is per thread, and the garbage collector needs it, too.
-     */
-    private static void raisePriority(Kernel kernel) throws IOException {
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
-            for (Path thread : threads) {
-                try {
-                    kernel.setpriority(Integer.parseInt(thread.toFile().getName()), NICE);
-                } catch (ErrnoException e) {
-                    // The thread has ended, or CAP_SYS_NICE is missing, as in most containers.
-                }
-            }
-        }
-    }
-
     private static int serve(Kernel kernel, List<String> arguments) throws IOException {
         if (arguments.size() == 2 && arguments.get(0).equals("driver")) {
-            raisePriority(kernel);
             Log log = Log.toStandardError(kernel, "ip_driver");
             raisePriority(kernel, log);
             LineChannel agent = new LineChannel(kernel, log, 0, 1);
@@ -108,7 +88,6 @@ public final class HelperMain {
             return lock.acquire(agent) ? new AddressDriver(kernel, log, agent, lock).run() : 1;
         }
         if (arguments.equals(List.of("watch"))) {
-            raisePriority(kernel);
             Log log = Log.toStandardError(kernel, "ip_watch");
             raisePriority(kernel, log);
             new Watch(kernel, log, new LineChannel(kernel, log, 0, 1)).run();
