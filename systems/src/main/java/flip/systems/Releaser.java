@@ -194,8 +194,8 @@ final class Releaser {
             return ReleaseReason.FAILED;
         }
         return switch (view.fitness(self, system)) {
-            case FIT, WAITING, FALLING -> ReleaseReason.MOVED;
-            case AVOIDED, RISING, UNFIT -> ReleaseReason.UNFIT;
+            case FIT, WAITING, FALLING, AVOIDED -> ReleaseReason.MOVED;
+            case RISING, UNFIT -> ReleaseReason.UNFIT;
         };
     }
 

@@ -2,7 +2,13 @@ package flip.systems;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
@@ -10,7 +16,10 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A group with a driver, scripts and a job. */
 class StepsTest {
@@ -77,6 +86,27 @@ class StepsTest {
                 .containsExactly("down 1 DRIVER", "down 2 DRIVER");
         assertThat(stage.releases("1 DRIVER")).isEmpty();
         assertThat(stage.releases("2 DRIVER")).containsExactly("settle 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AVOIDED, moved", "UNFIT, unfit"})
+    void onlyAnUnfitServerReleasesAsUnfit(Fitness fitness, String reason) {
+        acquireAll();
+        ClusterSpec config = config(2, "b", "1", "2");
+        ServerConditions conditions =
+                new ServerConditions(
+                        ImmutableSortedMap.of("ip", new HealthCondition(fitness, "a check", true)),
+                        ImmutableSortedSet.of(),
+                        ImmutableSortedSet.of());
+
+        stage.installs(
+                Given.view(2, config, "a", "b")
+                        .with(ImmutableSortedSet.of(), Map.of(new ServerId("a"), conditions)),
+                config);
+        stage.reconcile();
+        stage.releases("1 JOB");
+
+        assertThat(stage.lastRun.environment()).containsEntry("FLIP_REASON", reason);
     }
 
     @Test
