@@ -208,25 +208,46 @@ remove_with() {
 
 remove() { remove_with "$1" ip "-$family" addr del "$address/$1" dev "$interface"; }
 
+has_interface() {
+	case "$(ip -o link show) " in *": $1"[:@]* | *" altname $1"[\\[:space:]]*) ;; *) false ;; esac
+}
+
+# Runs `ip $1 $2 $words`. If the gateway of the route $entry is not on our interface, the kernel chooses another.
+# shellcheck disable=SC2086 # Several words.
+apply() {
+	problem=$(ip -4 "$1" "$2" $words 2>&1) || case $1:$problem in
+	route:*'invalid gateway'* | route:*unreachable* | route:*'No such process'*)
+		problem=$(ip -4 route "$2" src "$address" $entry 2>&1)
+		;;
+	*) false ;;
+	esac
+}
+
 # Runs `ip $1 $2` for each route or rule of an IPv4 address, and calls $3 after an error.
 for_each() {
 	setting "$1s"
 	while [ "$family" = 4 ] && [ -n "$value" ]; do
 		entry=${value%%,*} && value=${value#"$entry"} && value=${value#,}
-		problem=
+		problem='' previous=''
 		for word in $entry; do # With other words, `ip` would load a program into the kernel.
+			if [ "$previous" = dev ]; then
+				previous=
+				has_interface "$word" || problem="Cannot find device \"$word\""
+				continue
+			fi
+			previous=$word
 			case $word in
-			default | via | table | metric | onlink | from | to | priority) ;;
+			default | via | dev | table | metric | onlink | from | to | priority) ;;
 			*[!0-9./]*) problem="\"$word\" is unknown: correct \"$1s\" in the config$of_system" ;;
 			esac
 		done
 		case $1:$entry in
+		route:*' dev '*) words="src $address $entry" ;;
 		route:*) words="$entry dev $interface src $address" ;;
 		*from* | *to*) words="priority 1000 $entry" ;;
 		*) words="priority 1000 from $address $entry" ;;
 		esac
-		# shellcheck disable=SC2086 # Several words.
-		{ [ -z "$problem" ] && problem=$(ip -4 "$1" "$2" $words 2>&1); } || "$3" "the $1 \"$entry\" of $address"
+		{ [ -z "$problem" ] && apply "$1" "$2"; } || "$3" "the $1 \"$entry\" of $address"
 	done
 }
 

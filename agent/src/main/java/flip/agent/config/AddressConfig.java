@@ -64,7 +64,7 @@ final class AddressConfig {
                     routes.get().position(),
                     ProblemText.shown(routes.get()) + " is no list of routes",
                     "Write them as for `ip route add`, in one text, with commas between them, such as"
-                            + " \"default via 192.0.2.1 table 100\". Only via, table, metric and"
+                            + " \"default via 192.0.2.1 table 100\". Only via, dev, table, metric and"
                             + " onlink are known.");
         }
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** The requests that add and delete routes and IPv4 policy rules. Adding one twice gives EEXIST. */
 public final class RouteRequests {
-    /** The index with which a deletion matches a route out of any interface. */
+    /** The index with which the kernel chooses the interface, and a deletion matches any. */
     public static final int ANY_INTERFACE = 0;
 
     // linux/rtnetlink.h

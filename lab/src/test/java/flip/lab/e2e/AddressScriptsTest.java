@@ -106,6 +106,25 @@ class AddressScriptsTest {
                         + " Nexthop has invalid gateway.");
     }
 
+    @Test
+    void aRouteMayLeaveThroughAnotherInterface() throws IOException {
+        hosts.onHost("link", "add", "wan", "up", "type", "veth", "peer", "wan-peer");
+        hosts.onHost("link", "set", "wan-peer", "up");
+        hosts.onHost("addr", "add", "198.51.100.1/24", "dev", "wan");
+        String config =
+                "{\"interface\":\"v0\",\"routes\":\"203.0.113.0/25 via 198.51.100.254 table 7, 10.8.0.0/16 dev wan\"}";
+
+        assertSilentSuccess(hosts.up("10.9.0.9", config));
+        assertSilentSuccess(hosts.up("10.9.0.9", config));
+        assertThat(hosts.onHost("route", "show", "table", "all", "dev", "wan"))
+                .containsOnlyOnce("203.0.113.0/25 via 198.51.100.254")
+                .containsOnlyOnce("10.8.0.0/16");
+
+        assertSilentSuccess(hosts.down("10.9.0.9", config));
+        assertThat(hosts.onHost("route", "show", "table", "all"))
+                .doesNotContain("203.0.113.0", "10.8.0.0");
+    }
+
     /** Neither address may lose the subnet when the other one moves. */
     @Test
     void addressesThatOnlyFlipMovesBringTheirSubnetEach() throws IOException {

@@ -64,6 +64,29 @@ class DriverRoutesTest {
         }
     }
 
+    @Test
+    void aRouteMayLeaveThroughAnotherInterface() {
+        Netns host = fixture.host().namespace();
+        DriverSession driver = fixture.driver();
+        host.ip("link", "add", "wan", "up", "type", "veth", "peer", "wan-peer");
+        host.ip("link", "set", "wan-peer", "up");
+        host.ip("addr", "add", "198.51.100.1/24", "dev", "wan");
+        String config =
+                "{\"interface\":\"eth0\",\"routes\":\"203.0.113.0/25 via 198.51.100.254 table 7, 10.8.0.0/16 dev wan\"}";
+
+        assertThat(driver.ask("alive ip 10.9.0.9 " + config)).isEqualTo("ok");
+        assertThat(driver.ask("alive ip 10.9.0.9 " + config)).isEqualTo("ok");
+        assertThat(host.ip("route", "show", "table", "all", "dev", "wan"))
+                .containsOnlyOnce("203.0.113.0/25 via 198.51.100.254")
+                .containsOnlyOnce("10.8.0.0/16");
+
+        assertThat(driver.ask("down ip 10.9.0.9 " + config)).isEqualTo("ok");
+        assertThat(host.ip("route", "show", "table", "all"))
+                .doesNotContain("203.0.113.0", "10.8.0.0");
+        assertThat(driver.ask("alive ip 10.9.0.9 " + config.replace("wan", "gone")))
+                .contains("dev gone", "No such device");
+    }
+
     /** Neither address may lose the subnet when the other one moves. */
     @Test
     void addressesThatOnlyFlipMovesBringTheirSubnetEach() {

@@ -8,6 +8,7 @@ import java.util.Optional;
  * A route that comes with an IPv4 address, in the words of {@code ip route add}.
  *
  * @param text the route as it was written
+ * @param device the interface, if the route names one
  * @param table unsigned
  * @param metric unsigned; 0 by default
  * @param onLink whether the gateway counts as a neighbour, even outside of the interface's subnets
@@ -16,6 +17,7 @@ public record Route(
         String text,
         Subnet destination,
         Optional<InetAddress> gateway,
+        Optional<String> device,
         int table,
         int metric,
         boolean onLink) {
@@ -42,18 +44,20 @@ public record Route(
         Words words = new Words(text, "route");
         Subnet destination = words.skip("default") ? DEFAULT : words.nextSubnet();
         Optional<InetAddress> gateway = Optional.empty();
+        Optional<String> device = Optional.empty();
         int table = RT_TABLE_MAIN;
         int metric = 0;
         boolean onLink = false;
         while (words.hasNext()) {
             switch (words.next()) {
                 case "via" -> gateway = Optional.of(words.nextAddress());
+                case "dev" -> device = Optional.of(words.nextInterface());
                 case "table" -> table = words.nextUnsigned(1);
                 case "metric" -> metric = words.nextUnsigned(0);
                 case "onlink" -> onLink = true;
                 default -> throw words.error();
             }
         }
-        return new Route(text, destination, gateway, table, metric, onLink);
+        return new Route(text, destination, gateway, device, table, metric, onLink);
     }
 }

@@ -78,6 +78,10 @@ final class Words {
         return ipv4(next()).orElseThrow(this::error);
     }
 
+    String nextInterface() {
+        return Optional.of(next()).filter(AddressOptions::isInterfaceName).orElseThrow(this::error);
+    }
+
     Subnet nextSubnet() {
         return Subnet.parseIpv4(next()).orElseThrow(this::error);
     }

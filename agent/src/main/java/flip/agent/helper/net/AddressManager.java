@@ -2,6 +2,7 @@ package flip.agent.helper.net;
 
 import static flip.agent.kernel.ErrnoException.EADDRNOTAVAIL;
 import static flip.agent.kernel.ErrnoException.EEXIST;
+import static flip.agent.kernel.ErrnoException.ENETUNREACH;
 import static flip.agent.kernel.ErrnoException.ENODEV;
 import static flip.agent.kernel.ErrnoException.ENOENT;
 import static flip.agent.kernel.ErrnoException.EPERM;
@@ -48,6 +49,9 @@ import java.util.concurrent.ExecutorService;
 public final class AddressManager implements AutoCloseable {
     private static final int MAX_REMOVAL_ATTEMPTS = 3;
 
+    /** An index that the kernel refuses with ENODEV. */
+    private static final int MISSING_INTERFACE = Integer.MAX_VALUE;
+
     private final Kernel kernel;
     private final Log log;
     private final Rtnetlink rtnetlink;
@@ -57,8 +61,20 @@ public final class AddressManager implements AutoCloseable {
     /** Added addresses that have left their subnet to a fixed address. */
     private final Set<AddressKey> withoutSubnet = new HashSet<>();
 
-    /** A request about a route or rule, which {@code subject} names. */
-    private record RouteChange(Assignment owner, String subject, NetlinkMessage request) {}
+    /**
+     * A request about a route or rule, which {@code subject} names.
+     *
+     * @param fallback the request to send if the first one cannot reach its gateway
+     */
+    private record RouteChange(
+            Assignment owner,
+            String subject,
+            NetlinkMessage request,
+            Optional<NetlinkMessage> fallback) {
+        RouteChange(Assignment owner, String subject, NetlinkMessage request) {
+            this(owner, subject, request, Optional.empty());
+        }
+    }
 
     public AddressManager(Kernel kernel, Log log) {
         this(kernel, log, Threads.scheduler("flip-lifetimes"));
@@ -365,16 +381,32 @@ public final class AddressManager implements AutoCloseable {
         }
     }
 
-    private static List<RouteChange> routeAdditions(List<Assignment> assignments) {
+    /** The address's own interface comes first, because several may reach the gateway. */
+    private RouteChange routeAddition(Assignment owner, Route route) throws IOException {
+        VirtualAddress address = owner.address();
+        Optional<String> other =
+                route.device().filter(it -> !it.equals(address.spec().options().interfaceName()));
+        int index =
+                other.isPresent()
+                        ? rtnetlink.indexOf(other.get()).orElse(MISSING_INTERFACE)
+                        : owner.routeIndex();
+        return new RouteChange(
+                owner,
+                subject("route", route.text()),
+                RouteRequests.add(route, address.address(), index),
+                route.device().isPresent()
+                        ? Optional.empty()
+                        : Optional.of(
+                                RouteRequests.add(
+                                        route, address.address(), RouteRequests.ANY_INTERFACE)));
+    }
+
+    private List<RouteChange> routeAdditions(List<Assignment> assignments) throws IOException {
         List<RouteChange> changes = new ArrayList<>();
         for (Assignment each : assignments) {
             VirtualAddress address = each.address();
             for (Route route : address.spec().options().routes()) {
-                changes.add(
-                        new RouteChange(
-                                each,
-                                subject("route", route.text()),
-                                RouteRequests.add(route, address.address(), each.routeIndex())));
+                changes.add(routeAddition(each, route));
             }
             for (Rule rule : address.spec().options().rules()) {
                 changes.add(
@@ -392,13 +424,13 @@ public final class AddressManager implements AutoCloseable {
         List<RouteChange> changes = new ArrayList<>();
         for (VirtualAddress address : addresses) {
             Assignment owner = new Assignment(address, address.spec().prefix());
-            int index = address.mac().isPresent() ? RouteRequests.ANY_INTERFACE : address.index();
             for (Route route : address.spec().options().routes()) {
                 changes.add(
                         new RouteChange(
                                 owner,
                                 subject("route", route.text()),
-                                RouteRequests.delete(route, address.address(), index)));
+                                RouteRequests.delete(
+                                        route, address.address(), RouteRequests.ANY_INTERFACE)));
             }
             for (Rule rule : address.spec().options().rules()) {
                 changes.add(
@@ -424,7 +456,14 @@ public final class AddressManager implements AutoCloseable {
     }
 
     private int[] request(List<RouteChange> changes) throws IOException {
-        return rtnetlink.socket().request(Lists.transform(changes, RouteChange::request));
+        int[] errors = rtnetlink.socket().request(Lists.transform(changes, RouteChange::request));
+        for (int i = 0; i < errors.length; i++) {
+            Optional<NetlinkMessage> fallback = changes.get(i).fallback();
+            if (errors[i] == ENETUNREACH && fallback.isPresent()) {
+                errors[i] = rtnetlink.socket().request(List.of(fallback.get()))[0];
+            }
+        }
+        return errors;
     }
 
     private String nameOf(int index) throws IOException {

@@ -48,12 +48,14 @@ class AddressSpecTest {
                                 "default via 10.0.0.1 table 7 onlink",
                                 new Subnet(forString("0.0.0.0"), 0),
                                 Optional.of(forString("10.0.0.1")),
+                                Optional.empty(),
                                 7,
                                 0,
                                 true),
                         new Route(
                                 "10.8.0.0/16 metric 4294967295",
                                 new Subnet(forString("10.8.0.0"), 16),
+                                Optional.empty(),
                                 Optional.empty(),
                                 254,
                                 -1,
@@ -112,7 +114,8 @@ class AddressSpecTest {
                 "default via fd00::1",
                 "default table 0",
                 "default table 010",
-                "default dev eth1"
+                "default dev",
+                "default dev a/b"
             })
     void aRouteThatIpWouldReadOtherwiseIsRefused(String text) {
         assertThat(Route.isList(text)).isFalse();
