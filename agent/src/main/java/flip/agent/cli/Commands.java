@@ -91,7 +91,7 @@ public final class Commands implements Runnable {
         Collections.addAll(
                 commands,
                 new InitCommand(System.in, () -> TextColors.isTerminal(0)),
-                new ImportCommand(),
+                new ImportCommand(System.in, () -> TextColors.isTerminal(0)),
                 new StatusCommand(),
                 new EventsCommand(),
                 new WhyCommand(),

@@ -73,6 +73,16 @@ public final class ClusterFile {
         return this;
     }
 
+    /** Has the agents look into this folder before the shipped scripts. */
+    ClusterFile withScripts(Path folder) {
+        JsonArray folders = new JsonArray();
+        Stream.of(folder, Repository.root().resolve("scripts"))
+                .filter(Files::exists)
+                .forEach(it -> folders.add(it.toString()));
+        json.add("scripts_dir", folders);
+        return this;
+    }
+
     /** Copy that can be changed separately. */
     public ClusterFile copy() {
         return new ClusterFile(json.deepCopy());

@@ -25,21 +25,32 @@ class ImportTest {
     @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
     @TempDir private Path folder;
 
+    /** Imports a file for two routers and an arbiter, and returns the notes. */
+    static String runImport(String program, Path file, Path out) {
+        Command.Result result =
+                Command.attempt(
+                        "",
+                        ClusterExtension.TIMEOUT,
+                        Repository.launcher().toString(),
+                        "import",
+                        program,
+                        file.toString(),
+                        "node1=10.90.0.1",
+                        "node2=10.90.0.2",
+                        "--arbiter",
+                        "arbiter=10.90.0.3",
+                        "-o",
+                        out.toString());
+        assertThat(out).as(result.output()).exists();
+        return result.output();
+    }
+
     private ClusterFile imported(String program, Path file, List<String> addresses)
             throws IOException {
         Path out = folder.resolve("flip.json");
-        Command.run(
-                Repository.launcher().toString(),
-                "import",
-                program,
-                file.toString(),
-                "node1=10.90.0.1",
-                "node2=10.90.0.2",
-                "--arbiter",
-                "arbiter=10.90.0.3",
-                "-o",
-                out.toString());
-        ClusterFile written = ClusterFile.of(Files.readString(out));
+        runImport(program, file, out);
+        ClusterFile written =
+                ClusterFile.of(Files.readString(out)).withScripts(folder.resolve("scripts"));
         return fixture.cluster(HOSTS, addresses, hosts -> written);
     }
 
@@ -135,12 +146,12 @@ class ImportTest {
                         folder.resolve("keepalived.conf"),
                         """
         vrrp_script well {
-            script "test ! -e %1$s/$FLIP_SERVER"
+            script "sh -c 'test ! -e %1$s/$FLIP_SERVER'"
         }
         vrrp_sync_group both {
             group { four six }
-            notify_master "echo promoted"
-            notify_backup "echo demoted"
+            notify_master "sh -c 'echo master >>%1$s/$FLIP_SERVER.log; exit 1'"
+            notify_fault "sh -c 'echo fault >>%1$s/$FLIP_SERVER.log'"
         }
         vrrp_instance four {
             state MASTER
@@ -170,11 +181,12 @@ class ImportTest {
         awaitBothOn("node2");
 
         assertThat(fixture.ask("node2", "events", "--details"))
-                .containsSubsequence(
-                        "says: demoted",
-                        "says: promoted",
-                        "says: demoted",
-                        "interface eth1: it has no carrier");
+                .contains("interface eth1: it has no carrier");
+        await().atMost(ClusterExtension.TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(Files.readAllLines(folder.resolve("node1.log")))
+                                        .containsSubsequence("master", "fault", "master", "fault"));
     }
 
     private void awaitBothOn(String host) {

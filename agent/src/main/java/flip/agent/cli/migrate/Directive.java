@@ -2,67 +2,63 @@ package flip.agent.cli.migrate;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Line of keepalived.conf, with the lines in its braces. It remembers whether it was read, so that
- * none is dropped unnoticed.
+ * Line of keepalived.conf, with the lines in its braces. It remembers which of its words were read,
+ * so that none is dropped unnoticed.
  */
 final class Directive {
-    private static final Pattern WORD =
-            Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"|[#!].*|[{}]|(?:\\$\\{\\w+}|[^\\s{}#!])+");
-
-    private final int line;
+    private final String place;
     private final List<String> words = new ArrayList<>();
     private final List<Directive> inside = new ArrayList<>();
-    private boolean read;
+    private final BitSet read = new BitSet();
+    private boolean dismissed;
 
-    private Directive(int line) {
-        this.line = line;
+    private Directive(String place) {
+        this.place = place;
     }
 
     /**
      * Reads a file.
      *
-     * @throws IllegalArgumentException when its braces do not match
+     * @throws IllegalArgumentException when its braces or quotes do not match
      */
-    static Directive parse(String text) {
-        Deque<Directive> open = new ArrayDeque<>(List.of(new Directive(0)));
-        int number = 0;
-        for (String line : text.lines().toList()) {
-            parse(line, ++number, open);
-        }
+    static Directive parse(List<Preprocessor.Line> lines) {
+        Deque<Directive> open = new ArrayDeque<>(List.of(new Directive("")));
+        lines.forEach(line -> parse(line, open));
         if (open.size() > 1) {
             throw new IllegalArgumentException(open.getFirst() + " lacks its }");
         }
         return open.getFirst();
     }
 
-    private static void parse(String line, int number, Deque<Directive> open) {
+    private static void parse(Preprocessor.Line line, Deque<Directive> open) {
         boolean begun = false;
-        for (MatchResult found : WORD.matcher(line).results().toList()) {
-            String word = found.group();
+        // A password may have a lone quote, and must not appear in a note.
+        String text =
+                line.text()
+                        .replaceFirst("\\bauth_pass\\s+\\S+", "auth_pass")
+                        .replaceFirst("^auth_pass[^}]*", "auth_pass");
+        for (String word : Tokenizer.split(text, "{}", line.place())) {
             List<Directive> siblings = open.getFirst().inside;
-            boolean brace = word.matches("[{}]");
+            boolean brace = word.equals("{") || word.equals("}");
             if (word.equals("{") && !siblings.isEmpty()) {
                 open.push(siblings.get(siblings.size() - 1));
             } else if (word.equals("}") && open.size() > 1) {
                 open.pop();
             } else if (brace) {
-                throw new IllegalArgumentException(
-                        "line " + number + " has a " + word + " too many");
-            } else if (!word.matches("[#!].*")) {
+                throw new IllegalArgumentException(line.place() + " has a " + word + " too many");
+            } else {
                 if (!begun) {
-                    siblings.add(new Directive(number));
+                    siblings.add(new Directive(line.place()));
                 }
-                siblings.get(siblings.size() - 1)
-                        .words
-                        .add(found.group(1) == null ? word : found.group(1).replace("\\\"", "\""));
+                siblings.get(siblings.size() - 1).words.add(word);
             }
             begun = !brace;
         }
@@ -72,18 +68,64 @@ final class Directive {
         return words.get(0);
     }
 
+    /** The file and the number of the line. */
+    String place() {
+        return place;
+    }
+
+    /** Reads all words, with the name. */
     List<String> words() {
+        read.set(0, words.size());
         return words;
     }
 
-    /** The word after the name. */
-    String value() {
-        return after(name())
-                .orElseThrow(() -> new IllegalArgumentException(this + " lacks its value"));
+    /** Reads one word. The name has the index 0. */
+    Optional<String> word(int index) {
+        read.set(index);
+        return words.stream().skip(index).findFirst();
     }
 
-    Optional<String> after(String word) {
-        return words.stream().dropWhile(it -> !it.equals(word)).skip(1).findFirst();
+    /** Reads the word after the name. */
+    String value() {
+        return word(1).orElseThrow(() -> new IllegalArgumentException(this + " lacks its value"));
+    }
+
+    /** Reads the value as a whole number. */
+    int number() {
+        return number(value());
+    }
+
+    /** Converts a word of this line. */
+    int number(String word) {
+        if (!word.matches("[-+]?\\d{1,6}")) {
+            throw new IllegalArgumentException(this + ": \"" + word + "\" is no whole number");
+        }
+        return Integer.parseInt(word);
+    }
+
+    /** Reads the value as seconds, and returns milliseconds. */
+    long millis() {
+        String seconds = value();
+        try {
+            return Translation.millis(seconds);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(this + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Reads a user and an optional group from this index on, as {@code user:group}. */
+    Optional<String> user(int index) {
+        return word(index).map(user -> user + word(index + 1).map(group -> ":" + group).orElse(""));
+    }
+
+    /** Reads an option without a value. */
+    boolean flag(String option) {
+        return words.contains(option) && word(words.indexOf(option)).isPresent();
+    }
+
+    /** Reads an option and returns its value. */
+    Optional<String> after(String option) {
+        return flag(option) ? word(words.indexOf(option) + 1) : Optional.empty();
     }
 
     /** Reads the lines with that name. */
@@ -91,9 +133,36 @@ final class Directive {
         return read(inside.stream().filter(it -> it.name().equals(name)).toList());
     }
 
-    /** Reads the value of the first such line. */
+    /** Reads the last line with that name. It overrides the others. */
+    Optional<Directive> last(String name) {
+        return all(name).stream()
+                .reduce(
+                        (earlier, later) -> {
+                            earlier.dismiss();
+                            return later;
+                        });
+    }
+
+    /** Reads the value of the last line with that name. */
     Optional<String> get(String name) {
-        return all(name).stream().findFirst().map(Directive::value);
+        return last(name).map(Directive::value);
+    }
+
+    /** Reads a line of this file's global_defs. */
+    Optional<Directive> global(String name) {
+        return all("global_defs").stream()
+                .flatMap(it -> it.last(name).stream())
+                .reduce((earlier, later) -> later);
+    }
+
+    /** Reads the block that defines a name, such as a vrrp_script. */
+    Optional<Directive> definition(String kind, String name) {
+        Optional<Directive> found =
+                inside.stream()
+                        .filter(it -> it.name().equals(kind) && it.value().equals(name))
+                        .findFirst();
+        found.ifPresent(it -> it.read.set(0));
+        return found;
     }
 
     /** Reads all lines within those of that name. */
@@ -102,21 +171,41 @@ final class Directive {
     }
 
     private static List<Directive> read(List<Directive> lines) {
-        lines.forEach(it -> it.read = true);
+        lines.forEach(it -> it.read.set(0));
         return lines;
     }
 
-    /** The lines that nobody has read. */
-    Stream<Directive> unread() {
-        return inside.stream().flatMap(it -> it.read ? it.unread() : Stream.of(it));
+    /** Counts this line and its block as read, because it is overridden or has a note. */
+    void dismiss() {
+        dismissed = true;
     }
 
-    int line() {
-        return line;
+    /** Whether the name was read. */
+    boolean isRead() {
+        return read.get(0);
+    }
+
+    List<String> unreadWords() {
+        return IntStream.range(0, words.size())
+                .filter(it -> !read.get(it))
+                .mapToObj(words::get)
+                .toList();
+    }
+
+    /** The lines with unread words. An unread block stands for all its lines. */
+    Stream<Directive> unread() {
+        return inside.stream()
+                .filter(it -> !it.dismissed)
+                .flatMap(
+                        it ->
+                                it.isRead()
+                                        ? Stream.concat(Stream.of(it), it.unread())
+                                        : Stream.of(it))
+                .filter(it -> !it.unreadWords().isEmpty());
     }
 
     @Override
     public String toString() {
-        return name() + " (line " + line + ")";
+        return name() + " (" + place + ")";
     }
 }

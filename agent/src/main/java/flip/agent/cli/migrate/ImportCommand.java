@@ -9,17 +9,26 @@ import flip.agent.config.json.Problem;
 import flip.agent.dump.PrivateFile;
 import flip.agent.os.TextSanitizer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,14 +42,20 @@ import picocli.CommandLine.Spec;
             "Whatever has no counterpart is named, with what to do instead. Import once, and copy the result to all servers.",
             "Two servers are no quorum. They need a third that only votes: an arbiter."
         },
-        exitCodeList = {"0:The file is written.", "1:It is not."},
+        exitCodeList = {
+            "0:The file is written.",
+            "1:It is not.",
+            "2:The file is written, but some behaviour changes: read the first notes. Or the usage is wrong."
+        },
         footer = {
-            "  flip import keepalived /etc/keepalived/keepalived.conf \\",
+            "  flip import keepalived lb1.conf lb2.conf \\",
             "      lb1=10.0.0.1 lb2=10.0.0.2 --arbiter arbiter=10.0.0.3",
             "  flip import vippy /etc/vippy.conf --arbiter arbiter=10.0.0.3"
         })
 public final class ImportCommand implements Callable<Integer> {
     private static final int MIN_VOTERS = 3;
+    private static final int BEHAVIOUR_CHANGES = 2;
+    private static final Pattern SERVER = Pattern.compile("([^=/]+)=(.*)");
     private static final String NO_QUORUM =
             "with fewer than three servers, nothing fails over when one is lost";
 
@@ -59,10 +74,12 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Parameters(
             index = "2..*",
-            paramLabel = "NAME=IP",
+            paramLabel = "FILE|NAME=IP",
             description =
-                    "The servers. For keepalived, the one with FILE comes first. For vippy, the names of its nodes are their host names otherwise.")
-    private Map<String, String> servers = new LinkedHashMap<>();
+                    "For keepalived, the files of the other routers, and then all routers in the order of their files. For vippy, the addresses of nodes whose names are no host names.")
+    private List<String> arguments = new ArrayList<>();
+
+    @Mixin private final PriorityOptions priorities;
 
     @Option(
             names = "--arbiter",
@@ -82,7 +99,9 @@ public final class ImportCommand implements Callable<Integer> {
             description = "The new file to write (" + ConfigurationFile.DEFAULT_PATH + ").")
     private Path target = Path.of(ConfigurationFile.DEFAULT_PATH);
 
-    public ImportCommand() {}
+    public ImportCommand(InputStream in, BooleanSupplier isTerminal) {
+        priorities = new PriorityOptions(in, isTerminal);
+    }
 
     @Override
     public Integer call() throws CliException {
@@ -96,7 +115,10 @@ public final class ImportCommand implements Callable<Integer> {
                         NO_QUORUM
                                 + ". Which host can be the arbiter? Add --arbiter NAME=IP, or --unsafe to go without");
             }
-            translation.note("--unsafe", NO_QUORUM + "; `flip recover` then has to be run by hand");
+            translation.note(
+                    Rank.CHANGED,
+                    "--unsafe",
+                    NO_QUORUM + "; `flip recover` then has to be run by hand");
         }
         String json = translation.toJson(arbiters);
         for (Problem problem :
@@ -110,46 +132,97 @@ public final class ImportCommand implements Callable<Integer> {
                                 + problem.remedy());
             }
         }
-        write(json);
+        Optional<String> script = translation.notifyScript().text();
+        write(json, translation.scriptFile(), script);
         PrintWriter out = spec.commandLine().getOut();
-        out.printf("%s is written. What is different in flip:%n%n", target);
+        int columns = Terminal.columns();
+        out.printf("%s is written. What is different in flip:%n", target);
         translation
                 .notes()
-                .forEach(note -> out.println(Terminal.wrapped("  " + note, Terminal.columns())));
+                .forEach(
+                        (rank, notes) -> {
+                            out.printf("%n%s:%n", rank.heading());
+                            notes.forEach(
+                                    note -> out.println(Terminal.wrapped("  " + note, columns)));
+                        });
         out.printf("%nCopy the file to each server, and run `flip validate` there.%n");
-        return 0;
+        if (script.isPresent()) {
+            out.printf(
+                    "Copy %s too, into /etc/flip/scripts. It calls the notify scripts.%n",
+                    translation.scriptFile());
+        }
+        return translation.notes().containsKey(Rank.CHANGED) ? BEHAVIOUR_CHANGES : 0;
     }
 
     private Translation translated() throws CliException {
-        Translation translation = new Translation();
+        List<Path> paths = new ArrayList<>(List.of(file));
+        Map<String, String> servers = new LinkedHashMap<>();
+        for (String argument : arguments) {
+            Matcher server = SERVER.matcher(argument);
+            if (server.matches()) {
+                servers.put(server.group(1), server.group(2));
+            } else if (source == Source.KEEPALIVED && Files.exists(Path.of(argument))) {
+                paths.add(Path.of(argument));
+            } else {
+                throw failed(argument + " is neither NAME=IP nor a file of keepalived");
+            }
+        }
+        Translation translation = new Translation(target);
+        HostFiles files = new HostFiles.Local();
         try {
-            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
             if (source == Source.VIPPY) {
-                VippyFile.translate(text, translation);
+                VippyFile.translate(files.read(file), translation);
             }
             translation.servers().putAll(servers);
             if (source == Source.KEEPALIVED) {
-                KeepalivedFile.translate(text, translation);
+                new KeepalivedFile(paths, files, translation).translate(priorities);
             }
+            priorities.verify();
             return translation;
         } catch (IOException e) {
             throw failed(file + " cannot be read: " + e);
         } catch (IllegalArgumentException e) {
-            throw failed(file + ": " + e.getMessage());
+            throw failed((source == Source.VIPPY ? file + ": " : "") + e.getMessage());
         }
     }
 
-    private void write(String json) throws CliException {
-        try (OutputStream out = PrivateFile.create(target)) {
-            out.write(json.getBytes(StandardCharsets.UTF_8));
+    /** Writes both files, or none. */
+    private void write(String json, Path scriptFile, Optional<String> script) throws CliException {
+        try {
+            create(target, json);
+            if (script.isPresent()) {
+                createScript(scriptFile, script.get());
+            }
         } catch (FileAlreadyExistsException e) {
-            throw failed(target + " is there already: name another file with -o");
+            throw failed(
+                    e.getFile() + " is there already: remove it, or name another file with -o");
         } catch (IOException e) {
             throw failed(
                     target
                             + " cannot be written: "
                             + e
                             + ": do this as root, or name another file with -o");
+        }
+    }
+
+    private void createScript(Path path, String text) throws IOException {
+        try {
+            Files.createDirectories(
+                    path.resolveSibling(""),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwxr-xr-x")));
+            create(path, text);
+            // Arguments may be passwords.
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException e) {
+            Files.delete(target);
+            throw e;
+        }
+    }
+
+    private static void create(Path path, String text) throws IOException {
+        try (OutputStream out = PrivateFile.create(path)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
         }
     }
 

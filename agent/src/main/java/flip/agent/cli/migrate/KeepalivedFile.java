@@ -1,125 +1,199 @@
 package flip.agent.cli.migrate;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
-import com.google.common.collect.Multimaps;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * Translates the VRRP part of keepalived.conf. Each sync group, and each other instance, becomes a
- * system.
+ * Translates the VRRP part of keepalived.conf.
+ *
+ * <p>Each router's file is expanded, parsed, and read into {@link VrrpGroup}s. A router without a
+ * file gets the first one. Groups with the same addresses become one {@link VrrpSystem}. At the
+ * end, {@link UnreadDirectives} names every word that nobody has read.
  */
 final class KeepalivedFile {
-    /** What to do instead, by a pattern for the name of a line. The first that matches counts. */
-    private static final ImmutableMap<String, String> ALTERNATIVES =
-            ImmutableMap.<String, String>builder()
-                    .put("authentication", "not needed: the \"key\" seals every packet")
-                    .put(
-                            "(virtual_)?router_id|(vrrp_)?version|native_ipv6|vrrp_strict|vrrp_skip.*|.*mcast.*|accept",
-                            "not needed: flip does not speak VRRP")
-                    .put(
-                            "priority",
-                            "the order of the servers counts; change \"priority\" of a server, or \"prefer\" of an address")
-                    .put("smtp_.*|notification_email.*", "send mail from a \"change\" script")
-                    .put(
-                            "notify_(fault|stop)",
-                            "on a server that is unfit, the script of notify_backup runs; `flip events --follow` tells the rest")
-                    .put(
-                            "(vrrp_)?garp_.*",
-                            "flip announces for 3 s, and then every 10 s; see \"announce\"")
-                    .put(
-                            "virtual_server.*|lvs_.*",
-                            "flip balances no load; keep that part in keepalived, or use ipvsadm")
-                    .put(
-                            "static_.*",
-                            "this does not move; put it into the network configuration of each host")
-                    .put(
-                            "use_vmac|vmac_.*",
-                            "to keep the virtual MAC, write \"mac\": \"00:00:5e:00:01:XX\" in the config of the group; XX is virtual_router_id in hexadecimal")
-                    .put(
-                            "(script_)?user|enable_script_security",
-                            "programs run as the user of the agent, usually root; use setpriv in them")
-                    .put(".*track_.*", "write a \"health\" check")
-                    .put(
-                            "include.*|[@$~].*",
-                            "this is not expanded; write its result into the file, and import again")
-                    .put(
-                            ".*",
-                            "it is left out; look for a counterpart in docs/reference/configuration.md")
-                    .buildOrThrow();
-
-    private KeepalivedFile() {}
+    private final List<Path> paths;
+    private final HostFiles files;
+    private final Translation to;
 
     /**
-     * Fills the translation. The file is that of the first server.
+     * Prepares an import.
      *
-     * @throws IllegalArgumentException when the text is no such configuration
+     * @param paths at least one file, in the order of the servers
      */
-    static void translate(String text, Translation to) {
-        Directive file = Directive.parse(text);
-        List<Directive> instances = new ArrayList<>(file.all("vrrp_instance"));
-        if (instances.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "it has no vrrp_instance, so no address moves. For a virtual_server, keep keepalived: flip balances no load");
+    KeepalivedFile(List<Path> paths, HostFiles files, Translation to) {
+        this.paths = paths;
+        this.files = files;
+        this.to = to;
+    }
+
+    /**
+     * Fills the translation.
+     *
+     * @throws IllegalArgumentException when a file is no such configuration
+     */
+    void translate(Priorities.Source source) {
+        if (to.servers().isEmpty()) {
+            findServers();
         }
-        servers(instances, to);
+        List<String> routers = List.copyOf(to.servers().keySet());
+        if (routers.size() < Math.max(2, paths.size())) {
+            throw new IllegalArgumentException(
+                    paths.get(0)
+                            + " does not name the routers: add all of them in the order of their files, as in lb1=10.0.0.1 lb2=10.0.0.2 --arbiter arbiter=10.0.0.3");
+        }
+        List<Directive> parsed = new ArrayList<>();
+        List<List<VrrpGroup>> systems = new ArrayList<>();
+        for (String router : routers) {
+            int index = parsed.size();
+            Directive file = parse(paths.get(index < paths.size() ? index : 0), router);
+            checkUnicast(file, router, index < paths.size());
+            VrrpGroup.readAll(router, file, files, to).forEach(it -> join(it, systems));
+            parsed.add(file);
+        }
+        timings(parsed);
+        Priorities priorities =
+                new Priorities(Set.copyOf(routers.subList(0, paths.size())), source, to);
+        systems.forEach(it -> new VrrpSystem(priorities.order(it), to).translate());
+        UnreadDirectives.report(parsed, to);
+    }
+
+    private static void join(VrrpGroup group, List<List<VrrpGroup>> systems) {
+        systems.stream()
+                .filter(
+                        it ->
+                                it.get(0).matches(group)
+                                        && !it.get(it.size() - 1).router().equals(group.router()))
+                .findFirst()
+                .ifPresentOrElse(
+                        it -> it.add(group), () -> systems.add(new ArrayList<>(List.of(group))));
+    }
+
+    private Directive parse(Path path, String router) {
+        Preprocessor expanded = Preprocessor.run(files, path, configId(router));
+        checkHosts(path, expanded.namedHosts());
+        Directive file = Directive.parse(expanded.lines());
+        boolean isEmpty = file.all("vrrp_instance").isEmpty();
+        for (Preprocessor.Line line : expanded.emptyIncludes()) {
+            String problem =
+                    "\""
+                            + line.text()
+                            + "\" matches no file here; copy those files too, or import on the router";
+            if (isEmpty) {
+                throw new IllegalArgumentException(line.place() + ": " + problem);
+            }
+            to.note(Rank.CHANGED, line.place(), problem);
+        }
+        if (isEmpty) {
+            throw new IllegalArgumentException(
+                    path
+                            + ": it has no vrrp_instance, so no address moves. For a virtual_server, keep keepalived: flip balances no load");
+        }
+        if (!path.equals(paths.get(0))) {
+            expanded.absoluteIncludes()
+                    .forEach(
+                            it ->
+                                    to.note(
+                                            Rank.CHANGED,
+                                            it.place(),
+                                            "this includes files of this host; for those of "
+                                                    + router
+                                                    + ", copy them and write a relative path"));
+        }
+        return file;
+    }
+
+    /** keepalived compares conditions with the host's name without its domain. */
+    private static String configId(String router) {
+        return router.replaceFirst("\\..*", "");
+    }
+
+    private void checkHosts(Path path, Set<String> named) {
+        Set<String> unknown = new TreeSet<>(named);
+        to.servers().keySet().forEach(it -> unknown.remove(configId(it)));
+        if (!unknown.isEmpty() && unknown.equals(named)) {
+            throw new IllegalArgumentException(
+                    "%s has lines for the hosts %s: give the routers these names, as in %s=10.0.0.1"
+                            .formatted(path, String.join(", ", named), named.iterator().next()));
+        }
+        unknown.forEach(
+                it ->
+                        to.note(
+                                Rank.CHANGED,
+                                "@" + it,
+                                "no router has this name, so its lines are left out; add "
+                                        + it
+                                        + "=IP if it is one"));
+    }
+
+    /** Takes the routers from the unicast addresses, if each file has exactly one of its own. */
+    private void findServers() {
+        List<Directive> parsed =
+                paths.stream().map(it -> parse(it, "router" + (paths.indexOf(it) + 1))).toList();
+        if (parsed.stream().allMatch(it -> sources(it).size() == 1)) {
+            Stream.concat(
+                            parsed.stream().map(KeepalivedFile::sources),
+                            parsed.stream().map(KeepalivedFile::peers))
+                    .flatMap(List::stream)
+                    .distinct()
+                    .forEachOrdered(
+                            ip -> to.servers().put("router" + (to.servers().size() + 1), ip));
+        }
+    }
+
+    private void checkUnicast(Directive file, String router, boolean isOwnFile) {
+        for (String ip : sources(file)) {
+            if (isOwnFile
+                    && to.servers().containsValue(ip)
+                    && !ip.equals(to.servers().get(router))) {
+                throw new IllegalArgumentException(
+                        "the file for %s has the unicast_src_ip %s of another router: name the routers in the order of their files"
+                                .formatted(router, ip));
+            }
+        }
+        for (String ip : peers(file)) {
+            if (!to.servers().containsValue(ip)) {
+                to.note(
+                        Rank.REVIEW,
+                        "unicast_peer " + ip,
+                        "no server has this address; add it as NAME=IP if it is one more router");
+            }
+        }
+    }
+
+    private static List<String> sources(Directive file) {
+        return file.all("vrrp_instance").stream()
+                .flatMap(it -> it.get("unicast_src_ip").stream())
+                .map(VirtualAddresses::withoutPrefix)
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> peers(Directive file) {
+        return file.all("vrrp_instance").stream()
+                .flatMap(it -> it.items("unicast_peer").stream())
+                .map(it -> VirtualAddresses.withoutPrefix(it.name()))
+                .toList();
+    }
+
+    private void timings(List<Directive> parsed) {
         long advert =
-                instances.stream()
-                        .mapToLong(it -> Translation.millis(it.get("advert_int").orElse("1")))
+                parsed.stream()
+                        .flatMap(it -> it.all("vrrp_instance").stream())
+                        .mapToLong(it -> it.last("advert_int").map(Directive::millis).orElse(1000L))
                         .min()
                         .orElseThrow();
+        long timeout = advert + Math.max(150, advert / 2);
         to.put("gossip_interval", advert);
-        to.put("ping_timeout", advert + Math.max(150, advert / 2));
-        for (Directive group : file.all("vrrp_sync_group")) {
-            List<String> names =
-                    group.items("group").stream().flatMap(it -> it.words().stream()).toList();
-            List<Directive> members =
-                    instances.stream().filter(it -> names.contains(it.value())).toList();
-            instances.removeAll(members);
-            new VrrpSystem(
-                            file,
-                            to,
-                            ImmutableList.<Directive>builder().add(group).addAll(members).build())
-                    .translate();
-        }
-        instances.forEach(it -> new VrrpSystem(file, to, List.of(it)).translate());
-        file.all("global_defs"); // So its lines are named one by one.
-        Multimaps.index(file.unread().toList(), Directive::name)
-                .asMap()
-                .forEach(
-                        (name, lines) ->
-                                to.note(
-                                        name
-                                                + lines.stream()
-                                                        .map(it -> "" + it.line())
-                                                        .collect(
-                                                                Collectors.joining(
-                                                                        ", ", " (line ", ")")),
-                                        instead(name)));
-    }
-
-    private static void servers(List<Directive> instances, Translation to) {
-        Set<String> found = new LinkedHashSet<>();
-        instances.forEach(it -> it.get("unicast_src_ip").ifPresent(found::add));
-        boolean isKnown = !found.isEmpty();
-        instances.forEach(it -> it.items("unicast_peer").forEach(peer -> found.add(peer.name())));
-        if (to.servers().isEmpty()
-                && isKnown
-                && instances.stream().map(it -> it.get("unicast_src_ip")).distinct().count() == 1) {
-            found.forEach(ip -> to.servers().put("router" + (to.servers().size() + 1), ip));
-        }
-        if (to.servers().size() < 2) {
-            throw new IllegalArgumentException(
-                    "it does not name the routers: add them, first the one with this file, as in lb1=10.0.0.1 lb2=10.0.0.2 --arbiter arbiter=10.0.0.3");
-        }
-    }
-
-    private static String instead(String name) {
-        return Maps.filterKeys(ALTERNATIVES, name::matches).values().iterator().next();
+        to.put("ping_timeout", timeout);
+        to.note(
+                Rank.REVIEW,
+                "advert_int",
+                "a server that is cut off for "
+                        + timeout
+                        + " ms releases its addresses; raise \"ping_timeout\" if your network pauses that long");
     }
 }

@@ -1,12 +1,18 @@
 package flip.agent.cli.migrate;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.io.MoreFiles;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import flip.agent.config.SharedSecrets;
 import flip.agent.os.TextSanitizer;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -22,7 +28,20 @@ final class Translation {
             new LinkedHashMap<>(Map.of("key", SharedSecrets.random()));
     private final Map<String, String> servers = new LinkedHashMap<>();
     private final Map<String, Object> systems = new LinkedHashMap<>();
-    private final Set<String> notes = new LinkedHashSet<>();
+    private final Map<Rank, Set<String>> notes = new EnumMap<>(Rank.class);
+    private final NotifyScript notifyScript = new NotifyScript();
+    private final Path target;
+
+    /** The servers of each system. A missing system has all. */
+    private final Map<String, Collection<String>> carriers = new HashMap<>();
+
+    /** The configs of each server, by system. */
+    private final Map<String, Map<String, Object>> overrides = new HashMap<>();
+
+    /** Makes an empty translation that will be written to this file. */
+    Translation(Path target) {
+        this.target = target;
+    }
 
     /** Sets a key at the top of the file. */
     void put(String key, Object value) {
@@ -49,34 +68,83 @@ final class Translation {
         return system;
     }
 
-    /** Names something that flip does in another way, or not at all. */
-    void note(String what, String instead) {
-        notes.add(TextSanitizer.printableJson(what + ": " + instead));
+    /** Returns the name, with a number after it if a system has it already. */
+    String unusedSystemName(String name) {
+        String unused = name;
+        for (int i = 2; systems.containsKey(unused); i++) {
+            unused = name + "-" + i;
+        }
+        return unused;
     }
 
-    Set<String> notes() {
+    /** Lets only these servers carry a system. */
+    void restrict(String system, List<String> ids) {
+        carriers.put(system, ids);
+        if (ids.size() == 1) {
+            note(
+                    Rank.CHANGED,
+                    system,
+                    "only the file of "
+                            + ids.get(0)
+                            + " has it, so it cannot fail over; give it the same addresses in each file, or else the same name");
+        }
+    }
+
+    /** Sets what differs on one server in the config of a system. */
+    void override(String server, String system, Map<String, Object> config) {
+        overrides.computeIfAbsent(server, it -> new LinkedHashMap<>()).put(system, config);
+    }
+
+    NotifyScript notifyScript() {
+        return notifyScript;
+    }
+
+    /** The name of the notify script in the configuration. */
+    String scriptName() {
+        return MoreFiles.getNameWithoutExtension(target) + "_notify";
+    }
+
+    /** The place of the notify script: the first default folder of scripts. */
+    Path scriptFile() {
+        return target.resolveSibling("scripts").resolve(scriptName() + ".sh");
+    }
+
+    /** Names something that flip does in another way, or not at all. */
+    void note(Rank rank, String subject, String advice) {
+        notes.computeIfAbsent(rank, it -> new LinkedHashSet<>())
+                .add(TextSanitizer.printableJson(subject + ": " + advice));
+    }
+
+    void note(Rank rank, Directive line, String advice) {
+        note(rank, line.toString(), advice);
+    }
+
+    /** The notes of each rank that has any, the highest first. */
+    Map<Rank, Set<String>> notes() {
         return notes;
     }
 
     String toJson(Map<String, String> arbiters) {
         Map<String, Object> all = new LinkedHashMap<>();
-        servers.forEach(
-                (id, ip) ->
-                        all.put(
-                                id,
-                                ImmutableMap.of(
-                                        "ip",
-                                        ip,
-                                        "port",
-                                        PORT,
-                                        "priority",
-                                        all.size() + 1,
-                                        "systems",
-                                        systems.keySet())));
+        servers.forEach((id, ip) -> all.put(id, server(id, ip, all.size() + 1)));
         arbiters.forEach((id, ip) -> all.put(id, ImmutableMap.of("ip", ip, "port", PORT)));
         put("servers", all);
         put("cluster", Map.of("system", systems));
         return GSON.toJson(keys) + "\n";
+    }
+
+    private Map<String, Object> server(String id, String ip, int priority) {
+        Map<String, Object> server =
+                new LinkedHashMap<>(ImmutableMap.of("ip", ip, "port", PORT, "priority", priority));
+        server.put(
+                "systems",
+                systems.keySet().stream()
+                        .filter(it -> carriers.getOrDefault(it, servers.keySet()).contains(id))
+                        .toList());
+        if (overrides.containsKey(id)) {
+            server.put("config", overrides.get(id));
+        }
+        return server;
     }
 
     /** Reads a whole number. */

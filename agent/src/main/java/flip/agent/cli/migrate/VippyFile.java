@@ -64,7 +64,8 @@ final class VippyFile {
     private static void translate(String key, JsonObject file, Translation to) {
         JsonElement value = file.get(key);
         switch (key) {
-            case "secret" -> to.note(key, "the file has a new \"key\", which nobody can guess");
+            case "secret" ->
+                    to.note(Rank.REVIEW, key, "the file has a new \"key\", which nobody can guess");
             case "version" -> to.put(key, Translation.number(key, value.getAsString()));
             case "mature" -> to.put(key, Translation.millis(value.getAsString()));
             case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));
@@ -81,7 +82,11 @@ final class VippyFile {
                             .put("data", items(value).stream().map(it -> group(it, file)).toList());
             case "logging" -> to.put("log", log(value.getAsJsonObject(), to));
             case "notify" -> {} // Each address has its part of it.
-            default -> to.note(key, ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
+            default ->
+                    to.note(
+                            ALTERNATIVES.containsKey(key) ? Rank.REVIEW : Rank.CHANGED,
+                            key,
+                            ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
         }
     }
 
@@ -90,12 +95,13 @@ final class VippyFile {
         for (String key : logging.keySet()) {
             switch (key) {
                 case "driver", "facility", "mask" -> log.add(key, logging.get(key));
-                default -> to.note("logging." + key, UNDOCUMENTED);
+                default -> to.note(Rank.REVIEW, "logging." + key, UNDOCUMENTED);
             }
         }
         if (log.get("mask") instanceof JsonObject mask
                 && !new JsonPrimitive(true).equals(mask.get("warning"))) {
             to.note(
+                    Rank.REVIEW,
                     "logging.mask",
                     "it hides warnings, such as a server that is down; consider \"warning\": true");
         }

@@ -61,7 +61,7 @@ class ImportCommandTest {
                 (config, id) -> 0,
                 new PrintWriter(said),
                 new PrintWriter(said));
-        return said.toString();
+        return said.toString().replace(folder.resolve("old") + ":", "line ");
     }
 
     @Test
@@ -85,12 +85,11 @@ class ImportCommandTest {
         assertThat(Files.readString(result()).replace("\"", ""))
                 .contains(
                         "process: haproxy",
-                        "then: avoid",
+                        "penalty: 4",
                         "failback: manual",
-                        "prefer: router2",
                         "interface: eth1",
                         "label: eth1:web",
-                        "routes: 198.51.100.0/24 via 192.0.2.254\n");
+                        "routes: 198.51.100.0/24 via 192.0.2.254 dev eth1\n");
     }
 
     @Test
@@ -204,6 +203,8 @@ class ImportCommandTest {
 
         said("keepalived", odd, "--unsafe");
 
-        assertThat(result()).content().contains("/bin/true INSTANCE 'x;id' MASTER");
+        assertThat(folder.resolve("scripts/flip_notify.sh"))
+                .content()
+                .contains("/bin/true INSTANCE 'x;id' MASTER");
     }
 }

@@ -1,0 +1,148 @@
+package flip.agent.cli.migrate;
+
+import com.google.common.collect.Iterables;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Orders the routers of a group, and compares keepalived's weights with flip's penalties. */
+final class Priorities {
+    private static final int MAX_EFFECTIVE = 254;
+
+    /** The operator's knowledge of routers whose file is not given. */
+    interface Source {
+        /** Returns a priority from the command line. */
+        Optional<Integer> given(String router, String instance);
+
+        /** Asks for a priority. The result is empty if nobody answers. */
+        Optional<Integer> ask(String question);
+    }
+
+    private final Set<String> withFile;
+    private final Source source;
+    private final Translation to;
+
+    /**
+     * Makes the order for one import.
+     *
+     * @param withFile the routers whose own file is given
+     */
+    Priorities(Set<String> withFile, Source source, Translation to) {
+        this.withFile = withFile;
+        this.source = source;
+        this.to = to;
+    }
+
+    /** Returns the routers with their priorities, the preferred one first. */
+    List<VrrpGroup> order(List<VrrpGroup> routers) {
+        List<VrrpGroup> ordered =
+                routers.stream()
+                        .map(it -> it.withPriority(priority(it, routers)))
+                        .sorted(Comparator.comparingInt(VrrpGroup::priority).reversed())
+                        .toList();
+        for (int i = 0; i < ordered.size(); i++) {
+            for (VrrpGroup lower : Iterables.skip(ordered, i + 1)) {
+                compare(ordered.get(i), lower);
+            }
+        }
+        return ordered;
+    }
+
+    private int priority(VrrpGroup group, List<VrrpGroup> routers) {
+        VrrpGroup first = routers.get(0);
+        Optional<Integer> given = source.given(group.router(), group.name());
+        // A shared file tells the priority if a condition on the host changes it.
+        if (given.isPresent()
+                || withFile.contains(group.router())
+                || group.priority() != first.priority()) {
+            return given.orElse(group.priority());
+        }
+        boolean isClear = first.startsAsMaster() && !first.hasWeights() && routers.size() == 2;
+        Optional<Integer> answer =
+                isClear
+                        ? Optional.empty()
+                        : source.ask(
+                                "%s has the priority %d in %s. Which has %s?"
+                                        .formatted(
+                                                first.router(),
+                                                first.priority(),
+                                                first.name(),
+                                                group.router()));
+        if (answer.isPresent()) {
+            return answer.get();
+        }
+        boolean isLower = first.startsAsMaster() || first.priority() > VrrpGroup.DEFAULT_PRIORITY;
+        int guess = first.priority() + (isLower ? -1 : 1) * routers.indexOf(group);
+        to.note(
+                isClear ? Rank.REVIEW : Rank.CHANGED,
+                group.name(),
+                "the priority of %s is a guess, %d, which puts it %s %s; give its file too, or add --priority %s:%s=NUMBER"
+                        .formatted(
+                                group.router(),
+                                guess,
+                                isLower ? "after" : "before",
+                                first.router(),
+                                group.router(),
+                                group.name()));
+        return guess;
+    }
+
+    private void compare(VrrpGroup higher, VrrpGroup lower) {
+        if (higher.priority() == lower.priority() && !higher.failback().equals("manual")) {
+            to.note(
+                    Rank.CHANGED,
+                    higher.name(),
+                    "%s and %s have the same priority, but flip returns to the first; write \"failback\": \"manual\" to prevent that"
+                            .formatted(higher.router(), lower.router()));
+        }
+        if (!higher.hasWeights()) {
+            return;
+        }
+        if (lower.failback().equals("manual")
+                || higher.failback().equals("manual")
+                || higher.priority() == VrrpGroup.OWNER_PRIORITY) {
+            to.note(
+                    Rank.CHANGED,
+                    higher.name(),
+                    "with nopreempt or priority 255, a weight takes nothing from the master, but a \"penalty\" does; remove the check if it must not");
+            return;
+        }
+        Set<Integer> otherLosses = losses(lower);
+        for (int loss : losses(higher)) {
+            for (int otherLoss : otherLosses) {
+                if ((effective(higher, loss) < effective(lower, otherLoss)) != (loss > otherLoss)) {
+                    to.note(
+                            Rank.CHANGED,
+                            higher.name(),
+                            "if checks with the weight %d fail on %s and %d on %s, flip chooses %s, unlike keepalived. The least sum of \"penalty\" wins, whatever the priorities; remove checks that must not move anything"
+                                    .formatted(
+                                            loss,
+                                            higher.router(),
+                                            otherLoss,
+                                            lower.router(),
+                                            (loss > otherLoss ? lower : higher).router()));
+                    return;
+                }
+            }
+        }
+    }
+
+    /** The sums of weights that can fail together. Higher sums than the limit tell nothing new. */
+    private static Set<Integer> losses(VrrpGroup group) {
+        Set<Integer> sums = new TreeSet<>(Set.of(0));
+        for (Trackers.Check check : group.checks()) {
+            sums.addAll(
+                    sums.stream()
+                            .map(it -> Math.min(4 * MAX_EFFECTIVE, it + Math.abs(check.weight())))
+                            .toList());
+        }
+        return sums;
+    }
+
+    private static int effective(VrrpGroup group, int loss) {
+        int bonus = group.checks().stream().mapToInt(it -> Math.max(0, it.weight())).sum();
+        return Math.max(1, Math.min(MAX_EFFECTIVE, group.priority() + bonus - loss));
+    }
+}

@@ -1,0 +1,243 @@
+package flip.agent.cli.migrate;
+
+import com.google.common.collect.ImmutableMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Translates the tracked scripts, processes and interfaces of one router into health checks. */
+final class Trackers {
+    private static final Pattern PROCESS =
+            Pattern.compile("(?:\\S*/)?(?:killall -0|pidof|pgrep -x) (\\w[\\w.-]*)");
+    private static final Pattern PORT = Pattern.compile("</dev/tcp/([\\w.]+)/(\\d+)");
+    private static final int INTERFACE_INTERVAL_MILLIS = 100;
+    private static final int PROCESS_INTERVAL_MILLIS = 500;
+
+    /**
+     * A health check.
+     *
+     * @param keys all keys but the command
+     * @param command empty for other kinds
+     * @param weight added to the priority while the check passes if positive, and while it fails if
+     *     negative
+     */
+    record Check(String name, Map<String, Object> keys, List<String> command, int weight) {}
+
+    private record Weight(int value, boolean reverse) {}
+
+    private final Set<Check> checks = new LinkedHashSet<>();
+    private final Directive file;
+    private final ScriptReader scripts;
+    private final Set<String> watched;
+    private final Translation to;
+
+    /**
+     * Makes an empty set of checks.
+     *
+     * @param watched the interfaces of the addresses, which flip watches without a check
+     */
+    Trackers(Directive file, ScriptReader scripts, Set<String> watched, Translation to) {
+        this.file = file;
+        this.scripts = scripts;
+        this.watched = watched;
+        this.to = to;
+    }
+
+    List<Check> checks() {
+        return List.copyOf(checks);
+    }
+
+    /** Adds the checks of an instance or sync group. */
+    void read(Directive block, boolean allowsWeights) {
+        Optional<String> primary = block.get("interface");
+        Optional<Directive> untracked = block.last("dont_track_primary");
+        if (untracked.isEmpty()) {
+            primary.ifPresent(it -> trackInterface(it, 0));
+        } else if (primary.filter(watched::contains).isPresent()) {
+            to.note(
+                    Rank.CHANGED,
+                    untracked.get(),
+                    "an address always leaves an interface without a carrier; connect the servers through a switch");
+        }
+        for (Directive line : block.items("track_interface")) {
+            weight(line, line, allowsWeights)
+                    .ifPresent(it -> trackInterface(line.name(), it.value()));
+        }
+        for (Directive line : block.items("track_script")) {
+            definition("vrrp_script", line)
+                    .ifPresent(
+                            script ->
+                                    weight(line, script, allowsWeights)
+                                            .ifPresent(it -> trackScript(script, it)));
+        }
+        for (Directive line : block.items("track_process")) {
+            definition("vrrp_track_process", line)
+                    .ifPresent(
+                            process ->
+                                    weight(line, process, allowsWeights)
+                                            .ifPresent(it -> trackProcess(process, it.value())));
+        }
+    }
+
+    private Optional<Directive> definition(String kind, Directive line) {
+        Optional<Directive> found = file.definition(kind, line.name());
+        if (found.isEmpty()) {
+            to.note(
+                    Rank.REVIEW,
+                    line,
+                    "no "
+                            + kind
+                            + " has this name, so keepalived ignores it, too; correct the name if you want the check");
+            line.dismiss();
+        }
+        return found;
+    }
+
+    /** Returns the weight of a tracker; empty if the tracker is left out. */
+    private Optional<Weight> weight(Directive line, Directive definition, boolean allowsWeights) {
+        Optional<Directive> usual = definition.last("weight");
+        int value =
+                line.after("weight")
+                        .map(line::number)
+                        .orElse(usual.map(Directive::number).orElse(0));
+        boolean usuallyReverse = usual.filter(it -> it.flag("reverse")).isPresent();
+        boolean reverse = !line.flag("noreverse") && (line.flag("reverse") || usuallyReverse);
+        if (value != 0 && !allowsWeights) {
+            to.note(
+                    Rank.CHANGED,
+                    line,
+                    "it is left out, because keepalived takes no weight from a member of a sync group; remove the weight or track it in the group, and import again");
+        } else if (reverse && !definition.name().equals("vrrp_script")) {
+            to.note(
+                    Rank.CHANGED,
+                    line,
+                    "it is left out, because only a script can be reversed; write a \"health\" check with a \"command\" for it");
+        } else {
+            return Optional.of(new Weight(value, reverse));
+        }
+        definition.dismiss();
+        return Optional.empty();
+    }
+
+    private void trackInterface(String name, int weight) {
+        if (!watched.contains(name)) {
+            add(
+                    name,
+                    ImmutableMap.of(
+                            "interface", name, "interval", INTERFACE_INTERVAL_MILLIS, "fall", 2),
+                    List.of(),
+                    weight);
+        }
+    }
+
+    private void trackProcess(Directive process, int weight) {
+        String name = required(process, "process").value();
+        long delay = process.last("delay").map(Directive::millis).orElse(0L);
+        Function<String, Long> tries =
+                key ->
+                        1
+                                + process.last(key).map(Directive::millis).orElse(delay)
+                                        / PROCESS_INTERVAL_MILLIS;
+        process.last("quorum")
+                .filter(it -> it.number() != 1)
+                .ifPresent(
+                        it ->
+                                to.note(
+                                        Rank.CHANGED,
+                                        it,
+                                        "one process is enough now; count them in a \"command\" check"));
+        add(
+                process.value(),
+                ImmutableMap.of(
+                        "process",
+                        name.substring(name.lastIndexOf('/') + 1),
+                        "interval",
+                        PROCESS_INTERVAL_MILLIS,
+                        "rise",
+                        tries.apply("fork_delay"),
+                        "fall",
+                        tries.apply("terminate_delay")),
+                List.of(),
+                weight);
+    }
+
+    private void trackScript(Directive script, Weight weight) {
+        Directive line = required(script, "script");
+        Optional<String> user = script.last("user").flatMap(it -> it.user(1));
+        Matcher process = PROCESS.matcher(line.value());
+        Matcher port = PORT.matcher(line.value());
+        Map<String, Object> keys = new LinkedHashMap<>();
+        List<String> command = List.of();
+        if (process.matches() && !weight.reverse()) {
+            keys.put("process", process.group(1));
+        } else if (port.matches() && !weight.reverse()) {
+            keys.put("tcp", port.group(1) + ":" + port.group(2));
+        } else {
+            command = command(line, weight.reverse());
+            scripts.user(user).ifPresent(it -> keys.put("user", it));
+        }
+        long interval =
+                script.last("interval").map(Directive::millis).filter(it -> it > 0).orElse(1000L);
+        long timeout =
+                script.last("timeout").map(Directive::millis).filter(it -> it > 0).orElse(interval);
+        if (timeout > interval) {
+            to.note(
+                    Rank.CHANGED,
+                    script,
+                    "its interval is now as long as its timeout; shorten both if you can");
+        }
+        keys.put("interval", Math.max(interval, timeout));
+        keys.put("timeout", timeout);
+        keys.put(
+                weight.reverse() ? "fall" : "rise",
+                script.last("rise").map(Directive::number).orElse(1));
+        keys.put(
+                weight.reverse() ? "rise" : "fall",
+                script.last("fall").map(Directive::number).orElse(1));
+        add(script.value(), keys, command, weight.reverse() ? -weight.value() : weight.value());
+    }
+
+    private List<String> command(Directive line, boolean reverse) {
+        List<String> words = new ArrayList<>(scripts.command(line));
+        if (!line.unreadWords().isEmpty()) {
+            to.note(
+                    Rank.REVIEW,
+                    line,
+                    "\""
+                            + String.join(" ", line.unreadWords())
+                            + "\" is outside of the quotes, so keepalived does not pass it either; add it to the \"command\" if you want it");
+            line.dismiss();
+        }
+        if (reverse) {
+            to.note(
+                    Rank.REVIEW,
+                    line,
+                    "reverse negates its exit code, but a timeout still counts against the server");
+            words.addAll(0, List.of("/bin/sh", "-c", "! \"$@\"", "reverse"));
+        } else if (words.size() == 1 || !words.get(0).startsWith("/")) {
+            // Otherwise flip would pass the datum, or search scripts_dir in place of PATH.
+            words.add(0, "/usr/bin/env");
+        }
+        return words;
+    }
+
+    private void add(String name, Map<String, Object> keys, List<String> command, int weight) {
+        Map<String, Object> all = new LinkedHashMap<>(keys);
+        if (weight != 0) {
+            all.put("penalty", Math.abs(weight));
+        }
+        checks.add(new Check(name, all, command, weight));
+    }
+
+    private static Directive required(Directive block, String name) {
+        return block.last(name)
+                .orElseThrow(() -> new IllegalArgumentException(block + " has no " + name));
+    }
+}

@@ -1,0 +1,167 @@
+package flip.agent.cli.migrate;
+
+import com.google.common.collect.ImmutableSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Instances that move together, as one router has them: a sync group, or a single instance.
+ *
+ * @param priority that of the first instance
+ * @param failback the value of flip's key
+ */
+record VrrpGroup(
+        String router,
+        String name,
+        int priority,
+        boolean startsAsMaster,
+        String failback,
+        VirtualAddresses addresses,
+        List<Trackers.Check> checks,
+        List<NotifyScript.Call> calls) {
+    static final int DEFAULT_PRIORITY = 100;
+    static final int OWNER_PRIORITY = 255;
+
+    /** Reads the groups in the file of a router. */
+    static List<VrrpGroup> readAll(String router, Directive file, HostFiles files, Translation to) {
+        return new Reader(router, file, new ScriptReader(file, files, to), new HashSet<>(), to)
+                .readAll();
+    }
+
+    VrrpGroup withPriority(int other) {
+        return new VrrpGroup(
+                router, name, other, startsAsMaster, failback, addresses, checks, calls);
+    }
+
+    boolean hasWeights() {
+        return checks.stream().anyMatch(it -> it.weight() != 0);
+    }
+
+    /** Whether another router means the same group. Its name may differ there. */
+    boolean matches(VrrpGroup other) {
+        Set<String> own = addresses.addresses();
+        Set<String> others = other.addresses.addresses();
+        return (own.isEmpty() && others.isEmpty())
+                ? name.equals(other.name)
+                : !Collections.disjoint(own, others);
+    }
+
+    private record Reader(
+            String router,
+            Directive file,
+            ScriptReader scripts,
+            Set<String> usedMacs,
+            Translation to) {
+        List<VrrpGroup> readAll() {
+            List<VrrpGroup> groups = new ArrayList<>();
+            List<Directive> instances = new ArrayList<>(file.all("vrrp_instance"));
+            for (Directive group : file.all("vrrp_sync_group")) {
+                List<Directive> members = takeMembers(group, instances);
+                if (members.isEmpty()) {
+                    to.note(
+                            Rank.CHANGED,
+                            group,
+                            "it is left out; list its instances in group { }, and import again");
+                    group.dismiss();
+                } else {
+                    groups.add(read(group, members));
+                }
+            }
+            instances.forEach(it -> groups.add(read(it, List.of(it))));
+            return groups;
+        }
+
+        private List<Directive> takeMembers(Directive group, List<Directive> instances) {
+            List<Directive> members = new ArrayList<>();
+            for (String name :
+                    group.items("group").stream().flatMap(it -> it.words().stream()).toList()) {
+                if (!members.addAll(
+                        instances.stream().filter(it -> it.value().equals(name)).toList())) {
+                    to.note(
+                            Rank.REVIEW,
+                            group,
+                            name
+                                    + " is no instance, or is in another group; keepalived ignores it, too");
+                }
+                instances.removeAll(members);
+            }
+            return members;
+        }
+
+        private VrrpGroup read(Directive head, List<Directive> instances) {
+            VirtualAddresses addresses = new VirtualAddresses(file, instances, usedMacs, to);
+            Trackers trackers = new Trackers(file, scripts, addresses.interfaces(), to);
+            boolean allowsWeights =
+                    head.last("sync_group_tracking_weight")
+                            .or(() -> head.last("global_tracking"))
+                            .isPresent();
+            List<NotifyScript.Call> calls = new ArrayList<>();
+            for (Directive block :
+                    ImmutableSet.<Directive>builder().addAll(instances).add(head).build()) {
+                trackers.read(block, allowsWeights || block.equals(head));
+                calls.addAll(NotifyScript.read(block, scripts, to));
+            }
+            Directive first = instances.get(0);
+            if (instances.stream().map(it -> priority(it) + " " + failback(it)).distinct().count()
+                    > 1) {
+                to.note(
+                        Rank.CHANGED,
+                        head,
+                        "its instances differ in priority or preemption, and "
+                                + first.value()
+                                + " decides; check \"prefer\" and \"failback\"");
+            }
+            return new VrrpGroup(
+                    router,
+                    head.value(),
+                    priority(first),
+                    isMaster(first),
+                    failback(first),
+                    addresses,
+                    trackers.checks(),
+                    calls);
+        }
+
+        private static boolean isMaster(Directive instance) {
+            return instance.get("state").equals(Optional.of("MASTER"));
+        }
+
+        private int priority(Directive instance) {
+            int priority =
+                    instance.last("priority")
+                            .map(Directive::number)
+                            .orElse(isMaster(instance) ? OWNER_PRIORITY : DEFAULT_PRIORITY);
+            if (priority < 1 || priority > OWNER_PRIORITY) {
+                to.note(
+                        Rank.REVIEW,
+                        instance,
+                        "its priority is not from 1 to 255, so it counts as 100, as in keepalived");
+                return DEFAULT_PRIORITY;
+            }
+            return priority;
+        }
+
+        private String failback(Directive instance) {
+            Optional<String> delay =
+                    instance.last("preempt_delay")
+                            .map(Directive::millis)
+                            .filter(it -> it > 0)
+                            .map(it -> it + " ms");
+            Optional<String> failback =
+                    instance.last("nopreempt").map(it -> "manual").or(() -> delay);
+            if (failback.isPresent()
+                    && (isMaster(instance) || priority(instance) == OWNER_PRIORITY)) {
+                to.note(
+                        Rank.REVIEW,
+                        instance,
+                        "keepalived ignores nopreempt and preempt_delay with state MASTER or priority 255; write \"failback\" if you want them");
+                return "auto";
+            }
+            return failback.orElse("auto");
+        }
+    }
+}

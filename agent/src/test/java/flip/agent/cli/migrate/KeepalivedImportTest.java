@@ -1,0 +1,406 @@
+package flip.agent.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Ascii;
+import com.google.gson.JsonParser;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** The meaning of keepalived's directives. The expected values are those of keepalived 2.2.7. */
+class KeepalivedImportTest {
+    private static final String BASE =
+            """
+        vrrp_instance web {
+            state MASTER
+            priority 150
+            interface eth0
+            virtual_router_id 51
+            virtual_ipaddress { 192.0.2.50/24 }
+            %s
+        }
+        """;
+
+    @TempDir private Path folder;
+    private String typed = "";
+
+    /** The result of an import. The JSON has no quotes, and no blanks between its values. */
+    private record Result(int exitCode, String output, String json) {
+        String changes() {
+            return output.substring(0, output.indexOf("To check:"));
+        }
+    }
+
+    private static String base(String... lines) {
+        return BASE.formatted(String.join("\n", lines));
+    }
+
+    private static String tracking(String... lines) {
+        return "vrrp_script check {\n"
+                + String.join("\n", lines)
+                + "\n}\n"
+                + base("track_script { check }");
+    }
+
+    private String write(String name, String text) throws IOException {
+        return Files.writeString(folder.resolve(name), text).toString();
+    }
+
+    private Result run(String text, String... more) throws IOException {
+        Path target = folder.resolve("flip.json");
+        Files.deleteIfExists(target);
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "KEEPALIVED",
+                                write("h1.conf", text),
+                                "h1=192.0.2.1",
+                                "h2=192.0.2.2",
+                                "--arbiter=h3=192.0.2.3",
+                                "--output=" + target));
+        words.addAll(List.of(more));
+        StringWriter output = new StringWriter();
+        InputStream in = new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8));
+        int exitCode =
+                new CommandLine(new ImportCommand(in, () -> !typed.isEmpty()))
+                        .setOut(new PrintWriter(output))
+                        .setErr(new PrintWriter(output))
+                        .execute(words.toArray(String[]::new));
+        String json =
+                Files.exists(target)
+                        ? JsonParser.parseString(Files.readString(target)).toString()
+                        : "";
+        return new Result(exitCode, output.toString(), json.replace("\"", ""));
+    }
+
+    /** Runs the written script as the agent would, for the datum with the key and for another. */
+    private void notify(String server, String event, String reason)
+            throws IOException, InterruptedException {
+        for (String key : List.of("", "web")) {
+            ProcessBuilder script =
+                    new ProcessBuilder(folder.resolve("scripts/flip_notify.sh").toString());
+            script.environment()
+                    .putAll(
+                            Map.of(
+                                    "FLIP_SERVER",
+                                    server,
+                                    "FLIP_EVENT",
+                                    event,
+                                    "FLIP_REASON",
+                                    reason,
+                                    "FLIP_CONFIG_notify",
+                                    key));
+            assertThat(script.start().waitFor()).isZero();
+        }
+    }
+
+    /** Returns a command that runs some code, logs its arguments, and fails. */
+    private String logger(String code) throws IOException {
+        return "/bin/sh "
+                + write("logger", code + "\necho \"$*\" >>" + write("log", "") + "\nexit 1\n");
+    }
+
+    private void awaitLog(String... lines) {
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () ->
+                                assertThat(Files.readAllLines(folder.resolve("log")))
+                                        .containsExactlyInAnyOrder(lines));
+    }
+
+    @Test
+    void aPlainFileChangesNothingAndLeavesTheInterfaceToEachServer() throws IOException {
+        Result result = run(base("track_interface { eth0 }"));
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.json())
+                .contains("config:{interface:eth0},data:[{prefer:[h1,h2],group:[192.0.2.50/24]}]")
+                .containsOnlyOnce("eth0");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        brand_new 1                                  | brand_new
+        advert_int 1 surplus                         | "surplus" is left out
+        virtual_ipaddress { 192.0.2.51 no_track }    | "no_track" is left out
+        interface eth0 { nested }                    | nested
+        track_interface { eth1 weight -80 reverse }  | only a script can be reversed
+        virtual_routes { blackhole 203.0.113.0/24 }  | cannot say this
+        include missing/*.conf                       | matches no file
+        dont_track_primary                           | without a carrier
+        """)
+    void whatIsLeftOutComesFirstAndSetsTheExitCode(String line, String note) throws IOException {
+        Result result = run(base("authentication { auth_pass it's-secret }", line));
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.json()).contains("192.0.2.50/24");
+        assertThat(result.changes()).contains(note).doesNotContain("authentication");
+        assertThat(result.output()).contains("authentication").doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        use_vmac                                               | mac:00:00:5e:00:01:33
+        use_vmac v0 02:00:00:00:07                             | mac:02:00:00:00:07:33
+        garp_master_refresh 60                                 | announce:{refresh:60000}
+        virtual_routes { 203.0.113.0/25 via 198.51.100.254 }   | routes:203.0.113.0/25 via 198.51.100.254}
+        virtual_routes { src 192.0.2.50 to 10.0.0.0/8 dev e1 } | routes:10.0.0.0/8 dev e1}
+        virtual_rules { from all lookup 7 pref 9 }             | rules:from 0.0.0.0/0 table 7 priority 9}
+        track_process { proxy }                                | process:haproxy,interval:500,rise:3,fall:3}
+        """)
+    void aDirectiveIsTranslated(String line, String json) throws IOException {
+        assertThat(
+                        run("vrrp_track_process proxy { process haproxy\n delay 1 }\n" + base(line))
+                                .json())
+                .contains(json);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        '/opt/check web'                 | /opt/check,web
+        "/opt/check c?a=1&b=2"           | /opt/check,c?a=1&b=2
+        "/opt/check 'a b' \\"c d\\" #!"  | /opt/check,a b,c d,#!
+        "/opt/check \\x41\\102 ${HOME}"  | /opt/check,AB,${HOME}
+        /opt/check ignored ! it's so     | /usr/bin/env,/opt/check
+        "curl -f localhost"              | /usr/bin/env,curl,-f,localhost
+        """)
+    void aCheckGetsTheWordsThatKeepalivedPasses(String written, String words) throws IOException {
+        Result result = run(tracking("script " + written));
+
+        assertThat(result.json()).contains("command:[" + words + "]", "when_all_fail:release");
+        assertThat(result.exitCode()).isZero();
+    }
+
+    @Test
+    void aScriptKeepsItsUser() throws IOException {
+        String global = "global_defs { script_user nobody }\n";
+
+        assertThat(run(global + tracking("script /bin/true")).json()).contains("user:nobody,");
+        assertThat(run(global + tracking("script /bin/true", "user daemon adm")).json())
+                .contains("user:daemon:adm,");
+        run(global + base("notify_master /opt/promote"));
+        assertThat(folder.resolve("scripts/flip_notify.sh"))
+                .content()
+                .contains("start_as nobody /opt/promote");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pidof nginx || systemctl stop keepalived, 2",
+        "/etc/init.d/keepalived stop, 2",
+        "killall keepalived, 2",
+        "' # pkill keepalived', 0",
+        "/etc/keepalived/nginx.sh restart, 0"
+    })
+    void aCheckThatStopsKeepalivedIsAChange(String script, int exitCode) throws IOException {
+        assertThat(run(tracking("script " + write("check", script))).exitCode())
+                .isEqualTo(exitCode);
+    }
+
+    @Test
+    void aReversedScriptCostsWhileItSucceeds() throws IOException {
+        Result result =
+                run(
+                        tracking("script /bin/true", "fall 4", "weight -80 reverse"),
+                        "--priority=h2=100");
+
+        assertThat(result.json()).contains("[/bin/sh,-c,! ", "fall:1,rise:4,penalty:80");
+        assertThat(result.exitCode()).isZero();
+    }
+
+    @Test
+    void aWeightBelowTheGapOfThePrioritiesIsAChange() throws IOException {
+        String file = tracking("script /bin/true", "weight 2");
+
+        assertThat(run(file, "--priority=h2=149").exitCode()).isZero();
+        assertThat(run(file, "--priority=h2=100").changes())
+                .contains("flip chooses h2, unlike keepalived");
+    }
+
+    @Test
+    void thePriorityOfAPeerIsGuessedOrGivenOrAsked() throws IOException {
+        String file = base("state BACKUP", "nopreempt");
+
+        Result guessed = run(file);
+        assertThat(guessed.json()).contains("prefer:[h1,h2]", "failback:manual");
+        assertThat(guessed.changes()).contains("--priority h2:web=NUMBER");
+        assertThat(run(file, "--priority=h2:web=200").json()).contains("prefer:[h2,h1]");
+        assertThat(run(file, "--priority=h9=200").exitCode()).isOne();
+
+        typed = "999\n200\n";
+        Result asked = run(file);
+        assertThat(asked.output()).contains("Which has h2?");
+        assertThat(asked.json()).contains("prefer:[h2,h1]");
+        assertThat(asked.exitCode()).isZero();
+    }
+
+    @Test
+    void eachRouterKeepsItsPriorityInterfaceAndCommands() throws IOException {
+        String second =
+                tracking("script '/opt/check two'")
+                        .replace("150", "200")
+                        .replace("eth0", "ens3")
+                        .replace("web", "www");
+
+        Result result = run(tracking("script '/opt/check one'"), write("h2.conf", second));
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.json())
+                .contains(
+                        "prefer:[h2,h1]",
+                        "config:{www:{interface:eth0}}",
+                        "h1) exec /opt/check one;; *) exec /opt/check two;;");
+    }
+
+    @Test
+    void otherDifferencesBetweenRoutersAreChanges() throws IOException {
+        String second =
+                base(
+                        "priority 100",
+                        "track_interface { eth1 }",
+                        "virtual_ipaddress { 192.0.2.51 }");
+
+        assertThat(run(base(), write("h2.conf", second)).changes())
+                .contains("h2 has other checks, [eth1]", "192.0.2.51");
+    }
+
+    @Test
+    void aSyncGroupMayHaveTheNameOfAnotherInstance() throws IOException {
+        String group =
+                "vrrp_sync_group web { group { db } }\n"
+                        + base().replace("web", "db").replace(".50", ".51");
+
+        assertThat(run(base() + group).json())
+                .contains("[web,web-2]", "192.0.2.50/24", "192.0.2.51/24");
+    }
+
+    @Test
+    void aVirtualMacIsUsedOnce() throws IOException {
+        String first = base("use_vmac");
+
+        Result result = run(first + first.replace("eth0", "eth1").replace(".50", ".51"));
+
+        assertThat(result.json()).containsOnlyOnce("mac:");
+        assertThat(result.changes()).contains("use_vmac is left out");
+    }
+
+    @Test
+    void theInterfaceOfTheInstanceIsWatchedToo() throws IOException {
+        assertThat(run(base("interface eth1").replace("/24", "/24 dev eth0")).json())
+                .contains("config:{interface:eth0}", "health:[{interface:eth1,");
+    }
+
+    @Test
+    void includesConditionsAndVariablesAreExpanded() throws IOException {
+        write("web.inc", base("$LINES", "@^h1 priority ${HIGH}0"));
+
+        Result result =
+                run(
+                        "$HIGH=20\n$LINES= \\\n state BACKUP \\\n preempt_delay $HIGH\ninclude *.inc\n");
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.json()).contains("prefer:[h2,h1]", "failback:20000 ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "include h1.conf, without end",
+        "'$A=$A $A $A\n$A', without end",
+        "include gone.conf, matches no file",
+        "@main priority 1, main=10.0.0.1",
+        "~SEQ(A) x, not expanded",
+        "script \"a, lacks a closing"
+    })
+    void aRefusalNamesItsCause(String text, String cause) throws IOException {
+        Result result = run(text);
+
+        assertThat(result.output()).contains(cause);
+        assertThat(result.exitCode()).isOne();
+    }
+
+    @Test
+    void anInstanceMayHaveOnlyNotifyScripts() throws IOException {
+        Result result =
+                run(base("notify_master /opt/promote").replaceFirst("virtual_ipaddress.*", ""));
+
+        assertThat(result.json())
+                .contains("no_quorum_policy:stop,alive:flip_notify,down:flip_notify")
+                .doesNotContain("driver", "/opt/promote");
+    }
+
+    @Test
+    void anExistingScriptIsKeptAndNothingIsWritten() throws IOException {
+        run(base("notify /opt/old"));
+
+        Result result = run(base("notify /opt/new"));
+
+        assertThat(result.output()).contains("flip_notify.sh is there already");
+        assertThat(result.json()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "alive, '', master",
+        "down, moved, backup",
+        "down, unfit, fault",
+        "down, cut_off, fault",
+        "down, stopped, stop"
+    })
+    void notifyScriptsRunOnceAndMayFail(String event, String reason, String state)
+            throws IOException, InterruptedException {
+        String logger = logger("");
+        Result result =
+                run(
+                        base(
+                                "virtual_ipaddress { 192.0.2.51 }",
+                                "notify_%s '%s $(id)'".formatted(state, logger),
+                                "notify '" + logger + " any'"),
+                        "--priority=h2=90");
+
+        notify("h1", event, reason);
+
+        assertThat(result.json()).containsOnlyOnce("notify:web");
+        awaitLog("$(id)", "any INSTANCE web " + Ascii.toUpperCase(state) + " 150");
+    }
+
+    @Test
+    void aSlowNotifyScriptOutlivesItsStep() throws IOException, InterruptedException {
+        Path gate = Path.of(write("gate", ""));
+        run(
+                base(
+                        "notify_master '"
+                                + logger("while [ -e " + gate + " ]; do sleep 0.1; done")
+                                + " done'"));
+
+        notify("h2", "alive", "");
+        Files.delete(gate);
+
+        awaitLog("done");
+    }
+}
