@@ -195,7 +195,8 @@ final class ReleaseRuns implements AutoCloseable {
                 workingDirectory,
                 system.timeout(scripts.step()),
                 true,
-                ScriptRun.NO_LEASE);
+                ScriptRun.NO_LEASE,
+                system.supervision().user());
     }
 
     private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {

@@ -59,9 +59,9 @@ final class ValidateCommand implements Callable<Integer> {
         }
         if (readResult instanceof ReadResult.Accepted accepted) {
             List<Problem> missing = missing(accepted.settings());
-            if (!missing.isEmpty()) {
-                missing.forEach(problem -> err.println(problem.report()));
-                err.flush();
+            missing.forEach(problem -> err.println(problem.report()));
+            err.flush();
+            if (missing.stream().anyMatch(Problem::isError)) {
                 return ExitCode.FAILED;
             }
             if (!accepted.settings().unsafe().isEmpty()) {

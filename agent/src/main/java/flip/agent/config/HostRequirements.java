@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
@@ -24,14 +25,25 @@ public final class HostRequirements {
     private HostRequirements() {}
 
     /**
-     * Returns an error for each missing thing. Systems count unless this host is known not to carry
-     * them.
+     * Returns an error for each missing thing, and a warning for a user with too much access.
+     * Systems count unless this host is known not to carry them.
      *
      * @param file a file that was accepted with these settings
      * @param whyNot tells why the program, interface or plugin of that name is of no use here
      */
     public static List<Problem> of(
             Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
+            throws IOException {
+        return inspect(file, settings, (system, problems) -> check(system, whyNot, problems));
+    }
+
+    /** Like {@link #of}, but only for the key "user". */
+    public static List<Problem> ofUsers(Path file, Settings settings) throws IOException {
+        return inspect(file, settings, (system, problems) -> {});
+    }
+
+    private static List<Problem> inspect(
+            Path file, Settings settings, BiConsumer<Json.ObjectNode, Problems> moreChecks)
             throws IOException {
         Problems problems =
                 new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
@@ -42,14 +54,15 @@ public final class HostRequirements {
                                         server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
                         .map(Server::id)
                         .toList();
-        Optional<Json.ObjectNode> systems =
-                JsonParser.parse(problems)
-                        .flatMap(root -> root.as(Json.ObjectNode.class))
-                        .map(root -> root.object("cluster").object("system"));
+        Optional<Json.ObjectNode> root =
+                JsonParser.parse(problems).flatMap(it -> it.as(Json.ObjectNode.class));
         for (SystemSpec spec : settings.clusterSpec().systems().values()) {
-            if (systems.isPresent()
+            if (root.isPresent()
                     && (here.isEmpty() || !Collections.disjoint(here, spec.servers()))) {
-                check(systems.get().object(spec.name()), whyNot, problems);
+                Json.ObjectNode system =
+                        root.get().object("cluster").object("system").object(spec.name());
+                moreChecks.accept(system, problems);
+                new UserAccess(file, root.get(), settings.adminSocket(), problems).check(system);
             }
         }
         return problems.all();

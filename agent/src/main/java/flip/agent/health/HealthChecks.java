@@ -93,6 +93,7 @@ public final class HealthChecks {
         RunOutcome outcome =
                 node.run(
                                 new Program(key.check().words()),
+                                key.check().user(),
                                 "health",
                                 key.system(),
                                 node.firstDatum(key.system()),

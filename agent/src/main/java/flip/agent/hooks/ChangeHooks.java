@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -66,6 +67,7 @@ final class ChangeHooks {
         node.then(
                 node.run(
                         spec.supervision().change(),
+                        Optional.empty(),
                         "change",
                         spec.name(),
                         datum.datum(),

@@ -83,6 +83,7 @@ final class DatumChecks {
         node.then(
                 node.run(
                         spec.supervision().check(),
+                        spec.supervision().user(),
                         "check",
                         name.system(),
                         datum.get().datum(),

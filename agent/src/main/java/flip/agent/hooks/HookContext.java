@@ -13,11 +13,13 @@ import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.RunAs;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -62,6 +64,7 @@ public record HookContext(
     /** Runs a program with the variables of a script. Checks run too often for the log. */
     public CompletableFuture<RunOutcome> run(
             Program program,
+            Optional<RunAs> user,
             String event,
             String system,
             Datum datum,
@@ -78,11 +81,12 @@ public record HookContext(
                         plan.owners(new DatumName(system, datum.id())),
                         previous);
         if (ProgramRunner.isCheck(event)) {
-            return programs.run(program, datum, variables, limit, line -> {});
+            return programs.run(program, user, datum, variables, limit, line -> {});
         }
         CompletableFuture<RunOutcome> run =
                 programs.run(
                         program,
+                        user,
                         datum,
                         variables,
                         limit,

@@ -183,6 +183,7 @@ public final class Hooks {
         CompletableFuture<RunOutcome> run =
                 node.run(
                         spec.supervision().fence(),
+                        Optional.empty(),
                         "fence",
                         spec.name(),
                         target,

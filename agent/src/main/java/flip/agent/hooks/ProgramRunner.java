@@ -14,6 +14,7 @@ import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.RunAs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,6 +111,7 @@ public final class ProgramRunner implements AutoCloseable {
      */
     public CompletableFuture<RunOutcome> run(
             Program program,
+            Optional<RunAs> user,
             Datum datum,
             Map<String, String> environment,
             Duration limit,
@@ -127,7 +129,8 @@ public final class ProgramRunner implements AutoCloseable {
                         workingDirectory,
                         limit,
                         false,
-                        ScriptRun.NO_LEASE);
+                        ScriptRun.NO_LEASE,
+                        user);
         CompletableFuture<RunOutcome> result = new CompletableFuture<>();
         Future<?> unused =
                 Threads.supplyAsync(() -> whyNotOffered(program))

@@ -69,6 +69,16 @@ public final class ProcFs {
                                 Integer.parseInt(fields.get(16))));
     }
 
+    /** Returns the first value of a line in {@code /proc/self/status}, or "". */
+    static String ownStatus(String name) {
+        return text(ALL.resolve("self/status"))
+                .lines()
+                .filter(line -> line.startsWith(name + ":\t"))
+                .map(line -> line.split("\t", -1)[1])
+                .findFirst()
+                .orElse("");
+    }
+
     private static List<String> stat(Path process) {
         String stat = text(process.resolve("stat"));
         return List.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1));

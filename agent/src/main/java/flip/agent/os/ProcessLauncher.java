@@ -90,7 +90,8 @@ public final class ProcessLauncher {
         return run(command, TIMEOUT);
     }
 
-    static Result run(List<String> command, Duration timeout) {
+    /** The same with another time limit. */
+    public static Result run(List<String> command, Duration timeout) {
         ProcessKiller killer = new ProcessKiller();
         try {
             // Not ExecuteWatchdog: it sends only TERM, and the caller would wait for a process

@@ -1,12 +1,16 @@
 package flip.agent.runtime;
 
 import flip.agent.helper.jobs.JobSpec;
+import flip.agent.os.Account;
 import flip.systems.Run;
 import flip.systems.catalog.Supervision;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Makes the requests for the driver of jobs. */
 final class JobRequests {
@@ -15,12 +19,20 @@ final class JobRequests {
 
     private JobRequests() {}
 
-    /** The request that starts a job with this file. */
-    static Run alive(Run run, Path file, Supervision job) {
+    /**
+     * The request that starts a job with this file. Waits for the lookup of its user, and throws if
+     * that fails.
+     */
+    static Run alive(Run run, Path file, Supervision job) throws IOException {
         List<String> command = new ArrayList<>(List.of(file.toString()));
         command.addAll(job.run().arguments());
-        return with(
-                run, new JobSpec(command, run.environment(), job.restart(), run.limit()).toJson());
+        Map<String, String> environment = new HashMap<>(run.environment());
+        if (job.user().isPresent()) {
+            Account account = Account.forLaunch(job.user().get());
+            command = account.command(command);
+            environment.putAll(account.environment());
+        }
+        return with(run, new JobSpec(command, environment, job.restart(), run.limit()).toJson());
     }
 
     /** The request that ends a job. */

@@ -10,6 +10,7 @@ import flip.systems.RunOutcome;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -59,26 +60,40 @@ final class RunDispatcher {
     }
 
     private void lookForProgram(Run run) {
-        Supervision job = run.supervision();
+        String late =
+                "the folder of "
+                        + run.supervision().run().name()
+                        + run.supervision()
+                                .user()
+                                .map(user -> ", or the lookup of user " + user + ",")
+                                .orElse("")
+                        + " does not answer";
         Future<?> unused =
-                Threads.supplyAsync(() -> services.programs().find(job.run()))
-                        .exceptionally(fault -> new Found.Missing(fault.toString()))
+                Threads.supplyAsync(() -> prepareJob(run))
+                        .exceptionally(fault -> PreparedJob.refused(run, fault.toString()))
                         .completeOnTimeout(
-                                new Found.Missing(
-                                        "the folder of " + job.run().name() + " does not answer"),
+                                PreparedJob.refused(run, late),
                                 run.limit().toMillis(),
                                 TimeUnit.MILLISECONDS)
-                        .thenAccept(
-                                found -> {
-                                    if (found instanceof Found.Script script) {
-                                        answered(
-                                                JobRequests.alive(run, script.file(), job),
-                                                Optional.empty());
-                                    } else {
-                                        answered(
-                                                run, Optional.of(((Found.Missing) found).reason()));
-                                    }
-                                });
+                        .thenAccept(job -> answered(job.request(), job.refusal()));
+    }
+
+    private record PreparedJob(Run request, Optional<String> refusal) {
+        static PreparedJob refused(Run run, String reason) {
+            return new PreparedJob(run, Optional.of(reason));
+        }
+    }
+
+    private PreparedJob prepareJob(Run run) {
+        Supervision job = run.supervision();
+        Found found = services.programs().find(job.run());
+        try {
+            return found instanceof Found.Script script
+                    ? new PreparedJob(JobRequests.alive(run, script.file(), job), Optional.empty())
+                    : PreparedJob.refused(run, ((Found.Missing) found).reason());
+        } catch (IOException e) {
+            return PreparedJob.refused(run, String.valueOf(e.getMessage()));
+        }
     }
 
     /** Any thread may call this. */

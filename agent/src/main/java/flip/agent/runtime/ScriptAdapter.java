@@ -62,7 +62,8 @@ public final class ScriptAdapter {
                                 workingDirectory,
                                 run.limit(),
                                 run.verb() == Verb.DOWN,
-                                run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE),
+                                run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE,
+                                run.supervision().user()),
                         line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line))
                 .exceptionally(
                         fault ->

@@ -2,16 +2,20 @@ package flip.agent.script;
 
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.os.Account;
 import flip.agent.os.ProcFs;
+import flip.agent.os.ProcessLauncher;
 import flip.agent.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -40,12 +44,19 @@ final class HostProcesses {
      */
     private static final Duration FOREIGN_TIMEOUT = Duration.ofMillis(200);
 
+    /** Longest wait for the search as a configured user, which needs a process. */
+    private static final Duration ACCOUNT_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Pattern GREP_MATCH =
+            Pattern.compile("(?<![^\0])(/proc/\\d{1,9})/environ:([^\0]*\0)");
+
     private static final Logger log = LoggerFactory.getLogger(HostProcesses.class);
 
     /** Result of one search, and its number. */
     private record Snapshot(long number, Map<String, List<ProcessHandle>> marked) {}
 
     private final Supplier<Map<String, List<ProcessHandle>>> looking;
+    private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
     private volatile long begun;
 
     // Guarded by this.
@@ -58,6 +69,13 @@ final class HostProcesses {
 
     HostProcesses(Supplier<Map<String, List<ProcessHandle>>> looking) {
         this.looking = looking;
+    }
+
+    /** Has each later search also cover the processes of this user. */
+    void include(Account account) {
+        if (!account.isCurrent()) {
+            accounts.add(account);
+        }
     }
 
     /** Returns the processes whose environment has that mark. The search begins now or later. */
@@ -78,9 +96,41 @@ final class HostProcesses {
         if (latest.number() <= before) {
             long number = begun + 1;
             begun = number;
-            latest = new Snapshot(number, looking.get());
+            Map<String, List<ProcessHandle>> marked = new HashMap<>(looking.get());
+            accounts.forEach(account -> searchAs(account, marked));
+            latest = new Snapshot(number, marked);
         }
         return latest;
+    }
+
+    /**
+     * Has a user read the marks of its own processes. The agent itself would need CAP_SYS_PTRACE,
+     * which opens a way out of the sandbox.
+     */
+    private static void searchAs(Account account, Map<String, List<ProcessHandle>> marked) {
+        List<String> files =
+                ProcFs.numbered(ProcFs.ALL).stream()
+                        .filter(process -> owner(process).equals(Optional.of(account.uid())))
+                        .map(process -> process + "/environ")
+                        .toList();
+        if (files.isEmpty()) {
+            return;
+        }
+        List<String> grep = new ArrayList<>(List.of("grep", "-Hasz", "-m1", "^" + VARIABLE + "="));
+        grep.addAll(files);
+        // The exit code tells nothing: a process may have ended, or none may have a mark.
+        String output = ProcessLauncher.run(account.command(grep), ACCOUNT_TIMEOUT).output();
+        if (!output.isEmpty() && !output.contains("\0")) {
+            log.warn("children of scripts of user {} may be missed: {}", account.name(), output);
+        }
+        Matcher match = GREP_MATCH.matcher(output);
+        while (match.find()) {
+            Path process = Path.of(match.group(1));
+            // The user can tamper with grep, and must not have the agent kill for it.
+            if (files.contains(process + "/environ")) {
+                Search.note(process, match.group(2), marked);
+            }
+        }
     }
 
     /** Search for marks. Only one thread at a time uses it. */

@@ -1,5 +1,7 @@
 package flip.agent.script;
 
+import flip.agent.os.Account;
+import flip.agent.os.Sandbox;
 import flip.agent.script.ScriptResolver.Found;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
@@ -151,18 +153,27 @@ final class ScriptExecution implements Runnable {
 
     private RunOutcome lookUpAndRun() {
         Found found = folders.find(run.script());
-        return found instanceof Found.Script script
-                ? execute(script.file())
-                : new RunOutcome.NotStarted(((Found.Missing) found).reason());
+        if (!(found instanceof Found.Script script)) {
+            return new RunOutcome.NotStarted(((Found.Missing) found).reason());
+        }
+        try {
+            return execute(
+                    script.file(),
+                    run.user().isPresent()
+                            ? Optional.of(Account.forLaunch(run.user().get()))
+                            : Optional.empty());
+        } catch (IOException e) {
+            return new RunOutcome.NotStarted(StartFailure.reason(e));
+        }
     }
 
-    private RunOutcome execute(Path file) {
+    private RunOutcome execute(Path file, Optional<Account> account) {
         OutputLines lines = new OutputLines(sink);
         Optional<OutputPipe> output = open();
         try {
             ScriptExecutor executor =
                     new ScriptExecutor(
-                            prepared -> launch(prepared, output),
+                            prepared -> launch(prepared, output, account),
                             () -> output.ifPresent(pipe -> pipe.readTo(lines)));
             CommandLine command = new CommandLine(file.toFile());
 
@@ -199,9 +210,17 @@ final class ScriptExecution implements Runnable {
         return all;
     }
 
-    private Process launch(ProcessBuilder prepared, Optional<OutputPipe> output)
+    private Process launch(
+            ProcessBuilder prepared, Optional<OutputPipe> output, Optional<Account> account)
             throws IOException {
         prepared.command().addAll(run.arguments()); // Commons Exec would trim them.
+        if (account.isPresent()) {
+            prepared.command(account.get().command(prepared.command()));
+            prepared.environment().putAll(account.get().environment());
+            processes.include(account.get());
+            // For `>/dev/stderr`, which opens the pipe again. Its folder keeps other users out.
+            output.ifPresent(pipe -> pipe.writingEnd().setWritable(true, false));
+        }
         prepared.directory(run.workingDirectory().toFile())
                 .redirectOutput(
                         output.map(OutputPipe::writingEnd)
@@ -350,7 +369,13 @@ final class ScriptExecution implements Runnable {
                 return exitCode == 0
                         ? new RunOutcome.Succeeded(took)
                         : new RunOutcome.Failed(
-                                took, lastLine.isBlank() ? reason : lastLine + " (" + reason + ")");
+                                took,
+                                lastLine.isBlank()
+                                        ? reason
+                                        : Sandbox.current().explain(lastLine)
+                                                + " ("
+                                                + reason
+                                                + ")");
             }
         }
         termination.orElseThrow().awaitRest(grace());

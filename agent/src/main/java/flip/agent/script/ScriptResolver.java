@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.os.Sandbox;
 import flip.agent.os.ShellQuoting;
 import flip.agent.os.TextSanitizer;
 import flip.systems.catalog.ResourceAgent;
@@ -78,9 +79,11 @@ public final class ScriptResolver {
                 return Files.exists(asGiven)
                         ? absolute(asGiven)
                         : new Found.Missing(
-                                "there is no script "
-                                        + asGiven
-                                        + ": put it there or correct the path");
+                                Sandbox.current()
+                                        .explain(
+                                                "there is no script "
+                                                        + asGiven
+                                                        + ": put it there or correct the path"));
             }
             for (Path folder : folders) {
                 if (!isTrusted(folder)) {

@@ -1,9 +1,11 @@
 package flip.agent.script;
 
+import flip.systems.catalog.RunAs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -17,6 +19,8 @@ import java.util.function.Supplier;
  * @param leaseLeft returns the rest of the lease under which the run may start. It is called right
  *     before the start, on another thread, because the lease may have been renewed or have ended
  *     since the request (I4)
+ * @param user user of the script, if it is not that of the agent. Such a script starts in the root
+ *     folder
  */
 public record ScriptRun(
         long id,
@@ -26,7 +30,8 @@ public record ScriptRun(
         Path workingDirectory,
         Duration timeLimit,
         boolean releases,
-        Supplier<Duration> leaseLeft) {
+        Supplier<Duration> leaseLeft,
+        Optional<RunAs> user) {
     /** Lease of a run that needs none. */
     public static final Supplier<Duration> NO_LEASE = () -> Duration.ofNanos(Long.MAX_VALUE);
 
@@ -37,5 +42,27 @@ public record ScriptRun(
             throw new IllegalArgumentException(
                     "the time limit of a script must be more than 0, not " + timeLimit);
         }
+    }
+
+    /** Makes a request to run a script as the user of the agent. */
+    public ScriptRun(
+            long id,
+            String script,
+            List<String> arguments,
+            Map<String, String> environment,
+            Path workingDirectory,
+            Duration timeLimit,
+            boolean releases,
+            Supplier<Duration> leaseLeft) {
+        this(
+                id,
+                script,
+                arguments,
+                environment,
+                workingDirectory,
+                timeLimit,
+                releases,
+                leaseLeft,
+                Optional.empty());
     }
 }

@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.cli.Commands;
+import flip.agent.config.json.Problem;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.RunAs;
 import flip.systems.catalog.Supervision;
@@ -19,11 +21,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -222,6 +226,7 @@ class SupervisionReaderTest {
             for (int tries = 0; tries < 10; tries++) {
                 runner.run(
                                 spec.supervision().check(),
+                                spec.supervision().user(),
                                 spec.groups().get(0).data().get(0),
                                 Map.of("FLIP_EVENT", "check"),
                                 spec.timeout(),
@@ -249,5 +254,47 @@ class SupervisionReaderTest {
         assertThat(read.user()).contains(new RunAs("app", Optional.empty()));
         assertThat(read.health().get(0).user()).contains(new RunAs("db", Optional.of("adm")));
         assertThat(read.health().get(1).user()).isEmpty();
+    }
+
+    @Test
+    void aChangedUserCountsAsAnotherTool() {
+        ConfiguredDatum before = datumOf("a");
+
+        assertThat(before.worksLike(datumOf("a"))).isTrue();
+        assertThat(before.worksLike(datumOf("b"))).isFalse();
+        assertThat(before.runsLike(datumOf("b"))).isFalse();
+        assertThat(before.releasesLike(datumOf("b"))).isFalse();
+    }
+
+    private static ConfiguredDatum datumOf(String user) {
+        String text = file("'alive': 'up', 'down': 'down', 'data': ['x'], 'user': '" + user + "'");
+        SystemSpec spec = Fixtures.clusterSpec(text).systems().values().asList().get(0);
+        return new ConfiguredDatum(text, spec, spec.groups().get(0).data().get(0));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void anUnknownUserIsAnErrorAndOneWhoCanReadTheKeyAWarning(@TempDir Path folder)
+            throws IOException {
+        Path path =
+                Files.writeString(
+                        folder.resolve("flip.json"),
+                        file(
+                                "'user': 'nobody', 'health': [{'command': 'a', 'user': 'flip-unknown'}]"));
+        Settings settings =
+                ((ReadResult.Accepted)
+                                ConfigurationFile.read(path, new LocalIdSource.Named("a"), false))
+                        .settings();
+        assertThat(HostRequirements.ofUsers(path, settings))
+                .singleElement()
+                .matches(Problem::isError);
+
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(HostRequirements.ofUsers(path, settings))
+                .filteredOn(it -> !it.isError())
+                .extracting(Problem::what)
+                .containsExactly("user nobody can read the key in " + path);
     }
 }

@@ -29,13 +29,27 @@ class SystemdTest {
              "cluster": {"system": {"job": {"run": ["/bin/sh", "-c", "(setsid env -i sleep 601 &); sleep 600"]}}}}
             """;
 
+    private static final String USER_FILE =
+"""
+{"id": "web1", "key": "%s", "mature": 0, "data_dir": "/var/lib/flip",
+ "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["job", "scripted", "writer", "home", "su"]}},
+ "cluster": {"system": {
+  "job": {"user": "app", "timeout": "5 s", "retry_delay": 10, "run": "job",
+          "health": [{"command": "note", "user": "nobody:daemon", "interval": "5 s", "rise": 1}]},
+  "scripted": {"user": "app", "alive": "note", "down": "note", "check": "note", "check_interval": 200, "data": ["x"]},
+  "writer": {"run": "/bin/touch /etc/written", "retries": 0},
+  "home": {"run": "/bin/ls /home/app", "retries": 0},
+  "su": {"user": "app", "alive": "ok", "down": "ok", "data": ["x"],
+         "health": [{"command": "/bin/su -c true", "user": "app", "interval": "30 s", "fall": 1}]}}}}
+""";
+
     /** Tries what the sandbox forbids, and notes what worked. */
     private static final String OWN_SCRIPT =
             """
             #!/bin/sh
             {
                 touch /etc/written && echo write
-                setpriv --reuid=65534 true && echo user
+                touch /run/flip/given && chown 65534 /run/flip/given && echo chown
                 echo 1 >/proc/sys/net/ipv4/ip_forward && echo sysctl
                 mount -t tmpfs mounted-by-script /mnt && echo mount
             } >/run/flip/trying
@@ -113,7 +127,7 @@ class SystemdTest {
         host.run("cp /usr/share/flip/own-scripts.conf /etc/systemd/system/flip.service.d");
         host.run("systemctl daemon-reload");
         assertThat(workedAfterRestart().lines())
-                .containsExactly("write", "user", "sysctl", "mount");
+                .containsExactly("write", "chown", "sysctl", "mount");
         assertThat(host.run("cat /proc/1/mounts")).contains("mounted-by-script");
         assertThat(limits(AGENT)).isEqualTo(limits("1"));
         assertThat(doctor()).doesNotContain("sandbox");
@@ -171,6 +185,73 @@ class SystemdTest {
         host.awaitSuccess("grep -x \"$(pgrep -fx 'sleep 601')\" " + cgroups + "/cgroup.procs");
         assertThat(host.run("pgrep -cfx 'sleep 601'")).isEqualTo("1");
         assertThat(host.run("cat /run/flip.log")).doesNotContainPattern(SandboxTest.REFUSAL);
+    }
+
+    @Test
+    void programsRunAsTheirUserAndSuchAJobIsDeadBeforeItsSuccessorStarts() {
+        host.run(
+"""
+echo FLIP_ARCHIVE=no >>/etc/default/flip
+useradd -m -G daemon app
+ln -s /proc/self/fd/2 /dev/stderr || test -L /dev/stderr
+mkdir -m 777 /var/notes; mkdir -m 755 /etc/flip/scripts
+""");
+        script("ok", "true");
+        script(
+                "note",
+"""
+test ! -r /etc/flip/flip.json; test ! -w /run/flip/flip.sock
+grep -q 'CapPrm:.0*$' /proc/self/status
+echo checked >/dev/stderr
+echo "$(id -un) $(id -Gn) $HOME $PWD" >>"/var/notes/$FLIP_SYSTEM-$FLIP_EVENT"
+if [ "$FLIP_EVENT" = check ]; then setsid sleep 603 & echo $! >>/var/notes/strays; fi
+""");
+        // Each process of a job holds the lock, so a successor that starts too early cannot get it.
+        script(
+                "job",
+"""
+exec 9>/var/notes/lock
+flock -n 9 || echo overlap >>/var/notes/starts
+(setsid env -i sleep 601 &)
+/etc/flip/scripts/note
+echo $$ >/var/notes/pid
+echo start >>/var/notes/starts
+exec sleep 600
+""");
+        host.write("/etc/flip/flip.json", USER_FILE.formatted(key));
+        dropIn("ReadWritePaths=/var/notes");
+
+        host.run("systemctl start flip");
+        awaitJobStarts(1);
+        host.awaitSuccess(
+                "test -s /var/notes/strays && ! xargs -I@ test -d /proc/@ </var/notes/strays");
+        host.awaitSuccess(
+                "flip status | tr -s '[:space:]' ' ' | grep 'forbids writing' | grep 'hides home' | grep 'forbids sudo'");
+        assertThat(doctor()).contains("flip's sandbox forbids sudo");
+
+        host.run("kill -KILL $(cat /var/notes/pid)");
+        awaitJobStarts(2);
+        host.run("kill -KILL $(pgrep -P " + AGENT + " -f 'HelperMain jobs')");
+        awaitJobStarts(3);
+        dropIn("ReadWritePaths=/var/notes\nRestart=no");
+        host.run("rm -f /var/notes/scripted-down; kill -KILL " + AGENT);
+        host.awaitSuccess("systemctl is-failed flip && ! pgrep -U app");
+
+        assertThat(host.run("sort -u /var/notes/starts")).isEqualTo("start");
+        assertThat(host.run("sort -u /var/notes/job-health")).startsWith("nobody daemon ");
+        assertThat(
+                        host.run(
+                                "cd /var/notes; sort -u job-alive scripted-alive scripted-check scripted-down"))
+                .isEqualTo("app app daemon /home/app /");
+    }
+
+    private void script(String name, String text) {
+        host.write("/etc/flip/scripts/" + name, "#!/bin/sh -e\n" + text);
+        host.run("chmod 755 /etc/flip/scripts/" + name);
+    }
+
+    private void awaitJobStarts(int count) {
+        host.awaitSuccess("test $(grep -c start /var/notes/starts) -ge " + count);
     }
 
     private void assertThatACgroupStopsACommandThatBecameRoot(String member) {

@@ -111,6 +111,8 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         Optional<StatusReport> agent = agent(settings, findings);
         agent.ifPresent(report -> findings.addAll(monitoring(report)));
+        findings.addAll(UsersCheck.ofFile(server.config(), settings));
+        agent.ifPresent(report -> findings.addAll(UsersCheck.ofAgent(report)));
         List<SystemSpec> systems =
                 settings.clusterSpec().systems().values().stream()
                         .filter(spec -> spec.servers().contains(settings.self()))

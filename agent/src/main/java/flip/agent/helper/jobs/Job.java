@@ -6,6 +6,7 @@ import flip.agent.helper.io.LineChannel;
 import flip.agent.helper.io.Log;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
+import flip.agent.os.Sandbox;
 import flip.membership.protocol.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -220,7 +221,10 @@ final class Job {
         forwardOutput(MAX_LINES);
         int signal = waitStatus & 0x7f; // WTERMSIG of wait(2)
         String how = signal == 0 ? "with exit code " + (waitStatus >> 8) : "by signal " + signal;
-        String said = output.lastLine().isEmpty() ? "" : ", and last said: " + output.lastLine();
+        String said =
+                output.lastLine().isEmpty()
+                        ? ""
+                        : ", and last said: " + Sandbox.current().explain(output.lastLine());
         agent.send(
                 request.spec().restartsAfter(waitStatus) ? "failed" : "finished",
                 request.name(),

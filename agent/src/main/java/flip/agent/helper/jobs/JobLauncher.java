@@ -5,6 +5,7 @@ import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeStrings;
 import flip.agent.os.ProcFs;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,11 @@ final class JobLauncher {
             Kernel.Pipe gate = pipe(toClose);
             Kernel.Pipe output = pipe(toClose);
             kernel.setNonBlocking(output.readEnd());
+            // For `>/dev/stderr` in a job of another user, which opens the pipe again.
+            if (caller.isEmpty()
+                    && !new File("/proc/self/fd/" + output.writeEnd()).setWritable(true, false)) {
+                log.warn("a job of another user cannot open /dev/stdout on this host");
+            }
             int pid = spawn(spec, mark, gate.readEnd(), output.writeEnd());
             ProcessHandle first =
                     ProcessHandle.of(pid)
