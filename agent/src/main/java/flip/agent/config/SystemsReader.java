@@ -146,10 +146,7 @@ final class SystemsReader {
         boolean job = fields.has("run");
         ImmutableList<DataGroup> groups =
                 data.read(
-                        job
-                                        && !fields.has("data")
-                                        && !agentReader.isDriver()
-                                        && !agentReader.hasScripts()
+                        job && !fields.has("data") && !agentReader.isDriver()
                                 ? ImmutableList.of(new Json.TextNode(member.position(), name))
                                 : fields.items("data", "Write a list."));
         if (fields.has("follow") && groups.stream().anyMatch(it -> !it.preferred().isEmpty())) {
@@ -190,7 +187,10 @@ final class SystemsReader {
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
                 fields.duration("handover_timeout", Duration.ZERO).orElse(handoverTimeout),
                 fields.whole("parallel", 1, MAX_PARALLEL)
-                        .orElse(agentReader.isDriver() ? PARALLEL_REQUESTS : 8L)
+                        .orElse(
+                                agentReader.isDriver() && !agentReader.hasScripts()
+                                        ? PARALLEL_REQUESTS
+                                        : 8L)
                         .intValue(),
                 supervision);
     }

@@ -370,6 +370,13 @@ final class ProblemFinder {
                     "the fence of a lost server has not succeeded",
                     "Look for the output of `fence` in the logs.");
         }
+        if (agent.systems().stream()
+                .anyMatch(it -> it.name().equals(name.system()) && it.steps().size() > 1)) {
+            return new Cause(
+                    "acquire",
+                    "not all its steps have succeeded on " + owner,
+                    "`flip status` on " + owner + " shows each step.");
+        }
         return new Cause(
                 "acquire",
                 "`alive` has not succeeded on " + owner,

@@ -34,6 +34,10 @@ class SlowReleasesTest {
     }
 
     private static void run(SlowReleases releases, Verb verb, int millis) {
+        run(releases, new ResourceAgent.Driver("own"), verb, millis);
+    }
+
+    private static void run(SlowReleases releases, ResourceAgent tool, Verb verb, int millis) {
         Duration took = Duration.ofMillis(millis);
         releases.begins(
                 new Run(
@@ -41,7 +45,7 @@ class SlowReleasesTest {
                         "s",
                         "1",
                         verb,
-                        new ResourceAgent.Driver("own"),
+                        tool,
                         "{}",
                         ImmutableSortedMap.of(),
                         took,
@@ -81,6 +85,26 @@ class SlowReleasesTest {
 
                 assertThat(releases.warnings()).isEmpty();
             }
+        }
+    }
+
+    @Test
+    void aSlowScriptCountsBesideAQuickDriverWithAKernelLease() {
+        String text =
+                spec(100, "stop", true)
+                        .configuration()
+                        .text()
+                        .replace("\"driver\"", "\"alive\": \"u\", \"down\": \"d\", \"driver\"");
+        ResourceAgent scripts = new ResourceAgent.Scripts("u", "d");
+        try (SlowReleases releases = new SlowReleases(folder)) {
+            releases.use(new AgreedSpecReader(new ServerId("a")).read(text));
+
+            run(releases, Verb.ALIVE, 1);
+            run(releases, scripts, Verb.ALIVE, 1);
+            run(releases, Verb.DOWN, 1);
+            run(releases, scripts, Verb.DOWN, 101);
+
+            assertThat(releases.warnings()).singleElement().asString().contains("101 ms");
         }
     }
 }

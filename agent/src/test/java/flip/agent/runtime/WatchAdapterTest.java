@@ -63,6 +63,10 @@ class WatchAdapterTest {
     }
 
     private Settings settings(String type, String place) {
+        return settings(type, place, "");
+    }
+
+    private Settings settings(String type, String place, String keys) {
         String text =
                 """
                 {"id": "a", "key": "a key of sixteen or more",
@@ -72,9 +76,9 @@ class WatchAdapterTest {
                   "c": {"ip": "10.0.0.3", "port": 1}},
                  "cluster": {"system": {"ip": {
                   "alive": "u", "down": "d", "type": "%s",
-                  "config": {"interface": "%s"}, "data": ["10.0.0.1"]}}}}
+                  "config": {"interface": "%s"}, "data": ["10.0.0.1"]%s}}}}
                 """
-                        .formatted(type, place);
+                        .formatted(type, place, keys);
         ReadResult readResult =
                 ConfigurationFile.read(
                         text, folder.resolve("flip.json"), new LocalIdSource.Named("a"), false);
@@ -82,12 +86,20 @@ class WatchAdapterTest {
     }
 
     private Run run(Verb verb, String datum, ImmutableSortedMap<String, String> environment) {
+        return run(verb, datum, environment, new ResourceAgent.Scripts("u", "d"));
+    }
+
+    private Run run(
+            Verb verb,
+            String datum,
+            ImmutableSortedMap<String, String> environment,
+            ResourceAgent tool) {
         return new Run(
                 ++runs,
                 "ip",
                 datum,
                 verb,
-                new ResourceAgent.Scripts("u", "d"),
+                tool,
                 ON_ETH0,
                 environment,
                 Duration.ofSeconds(1),
@@ -219,5 +231,20 @@ class WatchAdapterTest {
         watchAdapter.renew();
 
         assertThat(heard()).endsWith("unwatch ip 10.0.0.99", "renew 1200");
+    }
+
+    @Test
+    void aLaterStepDoesNotChangeWhatIsWatched() {
+        watchAdapter.use(settings("shard", "eth0", ", \"run\": \"job\"").clusterSpec());
+        isReady();
+        raises("10.0.0.1", ETH0);
+
+        for (Verb verb : Verb.values()) {
+            Run job = run(verb, "10.0.0.1", ETH0, new ResourceAgent.Driver(ResourceAgent.JOBS));
+            watchAdapter.begins(job);
+            watchAdapter.ended(job.id(), new RunOutcome.Succeeded(Duration.ZERO));
+        }
+
+        assertThat(heard()).endsWith("unwatch ip 10.0.0.99", "watch ip 10.0.0.1 " + ON_ETH0);
     }
 }

@@ -104,4 +104,9 @@ public record AgentStatus(JsonObject json) {
                 .map(it -> it.get("message").getAsString() + ". " + it.get("remedy").getAsString())
                 .toList();
     }
+
+    /** Process id of a driver; 0 if it does not run. */
+    public long driverPid(String driver) {
+        return json.getAsJsonObject("drivers").getAsJsonObject(driver).get("pid").getAsLong();
+    }
 }
