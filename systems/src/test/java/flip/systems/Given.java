@@ -127,12 +127,11 @@ public final class Given {
 
     private static SystemSpec with(
             SystemSpec spec, String name, SystemSpec.NoQuorumPolicy policy, int parallel) {
-        return with(spec, name, policy, parallel, spec.resourceAgent(), spec.conflict());
+        return with(spec, name, policy, parallel, spec.firstStep(), spec.conflict());
     }
 
     static SystemSpec answering(SystemSpec spec, SystemSpec.Conflict conflict) {
-        return with(
-                spec, spec.name(), spec.policy(), spec.parallel(), spec.resourceAgent(), conflict);
+        return with(spec, spec.name(), spec.policy(), spec.parallel(), spec.firstStep(), conflict);
     }
 
     private static SystemSpec with(

@@ -392,7 +392,7 @@ public final class HostMonitor implements AutoCloseable {
         Map<String, DriverStatus> states = drivers.reports();
         Map<String, Event.Checked> findings = new TreeMap<>();
         for (SystemSpec spec : inForce.systems().values()) {
-            DriverStatus state = states.get(spec.resourceAgent().name(Verb.ALIVE));
+            DriverStatus state = states.get(spec.firstStep().name(Verb.ALIVE));
             // Replicated data have no order of servers: they would only lose a copy.
             if (state == null
                     || spec.kind() == SystemSpec.Kind.REPLICATE

@@ -17,7 +17,7 @@ public enum Resource {
 
     /** Looks at each datum of the system, so keep the result. */
     public static Resource of(SystemSpec system) {
-        if (system.resourceAgent().step() == Step.JOB) {
+        if (system.firstStep().step() == Step.JOB) {
             return JOB;
         }
         return system.groups().stream()

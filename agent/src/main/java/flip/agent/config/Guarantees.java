@@ -93,7 +93,7 @@ public record Guarantees(ImmutableList<String> sentences) {
      */
     private static ImmutableList<String> owners(SystemSpec spec, ClusterSpec clusterSpec) {
         ClusterConfig configuration = clusterSpec.configuration();
-        boolean driver = spec.resourceAgent() instanceof ResourceAgent.Driver;
+        boolean driver = spec.firstStep() instanceof ResourceAgent.Driver;
         String byDriver =
                 "never, if its driver releases everything within "
                         + Durations.spelled(configuration.timing().guard());
@@ -106,7 +106,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                                         + " hangs: until it is killed and `flip release` is run"
                                 : "until `flip release` is run there, or its agent is started"
                                         + " again");
-        if (spec.resourceAgent().step() == Step.JOB) {
+        if (spec.firstStep().step() == Step.JOB) {
             killed =
                     "the owner's agent is killed or hangs: never. If its whole host is paused: for a moment when it wakes, so check FLIP_EPOCH";
         } else if (hasKernelLease(spec)) {
@@ -181,7 +181,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                             ? "Job: it is killed before the next owner starts. A paused host runs it for a moment when it wakes, so check FLIP_EPOCH."
                             : "Job: it ends with its agent, but runs twice for the length of a partition.");
         }
-        if (spec.steps().size() > 1 && spec.resourceAgent() instanceof ResourceAgent.Driver) {
+        if (spec.steps().size() > 1 && spec.firstStep() instanceof ResourceAgent.Driver) {
             lines.add(
                     "No last will speaks for scripts or a job: a killed agent is replaced like a lost server, after at most "
                             + Durations.spelled(timing.longestBinding())
@@ -192,7 +192,7 @@ public record Guarantees(ImmutableList<String> sentences) {
 
     /** Returns whether flip's own driver gives every address of a system a kernel lease. */
     private static boolean hasKernelLease(SystemSpec spec) {
-        return spec.resourceAgent() instanceof ResourceAgent.Driver
+        return spec.firstStep() instanceof ResourceAgent.Driver
                 && WatchedAddresses.isBuiltIn(spec)
                 && ResourceAgentReader.kernelLeases(spec).equals(Set.of(true));
     }
@@ -201,7 +201,7 @@ public record Guarantees(ImmutableList<String> sentences) {
     private static String released(SystemSpec system, ClusterSpec clusterSpec) {
         Duration guard = clusterSpec.configuration().timing().guard();
         String afterAlive = Durations.spelled(guard.multipliedBy(3).dividedBy(4));
-        if (system.resourceAgent().name(Verb.ALIVE).startsWith(ResourceAgent.PLUGIN)) {
+        if (system.firstStep().name(Verb.ALIVE).startsWith(ResourceAgent.PLUGIN)) {
             return "never, if its plugin releases everything within "
                     + afterAlive
                     + ". An alive that hangs must end at the interrupt: flip cannot kill it";

@@ -33,8 +33,7 @@ final class HealthTargets {
     static void check(JsonFields file, ClusterSpec clusterSpec) {
         Json.ObjectNode systems = file.object().object("cluster").object("system");
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            if (spec.kind() != SystemSpec.Kind.REPLICATE
-                    && spec.resourceAgent().step() != Step.JOB) {
+            if (spec.kind() != SystemSpec.Kind.REPLICATE && spec.firstStep().step() != Step.JOB) {
                 check(systems.object(spec.name()), spec, file.problems());
             }
         }

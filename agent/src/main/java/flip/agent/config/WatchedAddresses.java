@@ -91,7 +91,7 @@ public final class WatchedAddresses {
 
     /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
     public static boolean isBuiltIn(SystemSpec spec) {
-        return AddressSystems.isTool(spec.resourceAgent().name(Verb.ALIVE));
+        return AddressSystems.isTool(spec.firstStep().name(Verb.ALIVE));
     }
 
     /**

@@ -45,7 +45,7 @@ final class SafetyLayers {
 
     private static LayersReport of(
             SystemSpec spec, Map<String, DriverReport> drivers, boolean outdated) {
-        if (!(spec.resourceAgent() instanceof ResourceAgent.Driver driver)) {
+        if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
             return new LayersReport("", false, "");
         }
         List<String> words =

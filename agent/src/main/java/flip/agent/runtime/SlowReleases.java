@@ -128,7 +128,7 @@ final class SlowReleases implements AutoCloseable {
     private static Stream<DatumName> relyingOnDown(SystemSpec system) {
         if (system.policy() != SystemSpec.NoQuorumPolicy.STOP
                 || system.kind() == SystemSpec.Kind.REPLICATE
-                || system.resourceAgent().step() == Step.JOB) {
+                || system.firstStep().step() == Step.JOB) {
             return Stream.of();
         }
         return system.groups().stream()

@@ -63,7 +63,7 @@ class ConfigurationFileTest {
         assertThat(ip.groups())
                 .extracting(group -> group.name())
                 .containsExactly("192.168.0.1", "192.168.0.2");
-        assertThat(ip.resourceAgent()).isEqualTo(new ResourceAgent.Scripts("ip_up", "ip_down"));
+        assertThat(ip.firstStep()).isEqualTo(new ResourceAgent.Scripts("ip_up", "ip_down"));
     }
 
     @Test
@@ -72,7 +72,7 @@ class ConfigurationFileTest {
                 Fixtures.clusterSpec(Fixtures.text(Fixtures.resource("config/good/driver.json")));
 
         SystemSpec ip = Objects.requireNonNull(clusterSpec.systems().get("ip"));
-        assertThat(ip.resourceAgent()).isEqualTo(new ResourceAgent.Driver("ip_driver"));
+        assertThat(ip.firstStep()).isEqualTo(new ResourceAgent.Driver("ip_driver"));
         assertThat(ip.parallel()).isEqualTo(128);
         assertThat(ip.groups())
                 .flatExtracting(DataGroup::data)
@@ -81,7 +81,7 @@ class ConfigurationFileTest {
                         "{\"interface\":\"eth0\",\"kernel_lease\":true}",
                         "{\"interface\":\"eth0\",\"kernel_lease\":false}");
         SystemSpec job = Objects.requireNonNull(clusterSpec.systems().get("job"));
-        assertThat(job.resourceAgent()).isEqualTo(new ResourceAgent.Driver("/opt/job/driver"));
+        assertThat(job.firstStep()).isEqualTo(new ResourceAgent.Driver("/opt/job/driver"));
         assertThat(job.parallel()).isEqualTo(4);
         assertThat(job.groups())
                 .flatExtracting(DataGroup::data)

@@ -33,7 +33,7 @@ final class ConfigChange {
         int at = random.nextInt(systems.size());
         SystemSpec it = systems.get(at);
         if (random.nextInt(6) == 0) {
-            systems.set(at, SimConfigs.withTool(it, another(it.resourceAgent(), random)));
+            systems.set(at, SimConfigs.withTool(it, another(it.firstStep(), random)));
             return simConfig.with(ImmutableList.copyOf(systems));
         }
         boolean data = it.kind() != SystemSpec.Kind.SINGLETON && random.nextBoolean();

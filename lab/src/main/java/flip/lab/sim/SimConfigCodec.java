@@ -77,7 +77,7 @@ final class SimConfigCodec implements ClusterSpecReader {
                     it.parallel(),
                     it.conflict(),
                     "," + it.servers().stream().map(ServerId::value).collect(joining(",")),
-                    it.resourceAgent() instanceof ResourceAgent.Driver driver
+                    it.firstStep() instanceof ResourceAgent.Driver driver
                             ? driver.named()
                             : SCRIPTED);
             if (!it.supervision().health().isEmpty()) {

@@ -31,12 +31,12 @@ final class SimConfigs {
     }
 
     static SystemSpec withConflict(SystemSpec it, SystemSpec.Conflict conflict) {
-        return copy(it, it.groups(), it.servers(), it.resourceAgent(), conflict);
+        return copy(it, it.groups(), it.servers(), it.firstStep(), conflict);
     }
 
     private static SystemSpec copy(
             SystemSpec it, ImmutableList<DataGroup> groups, ImmutableList<ServerId> servers) {
-        return copy(it, groups, servers, it.resourceAgent());
+        return copy(it, groups, servers, it.firstStep());
     }
 
     private static SystemSpec copy(

@@ -88,7 +88,7 @@ public record SystemSpec(
     }
 
     /** Tool of the first step. It puts the datum itself on the host, such as an address. */
-    public ResourceAgent resourceAgent() {
+    public ResourceAgent firstStep() {
         return steps.get(0);
     }
 

@@ -156,7 +156,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private static boolean usesOurTools(SystemSpec spec) {
         return WatchedAddresses.isBuiltIn(spec)
-                || spec.resourceAgent().name(Verb.DOWN).contains("ip_down");
+                || spec.firstStep().name(Verb.DOWN).contains("ip_down");
     }
 
     /** Only the running agent knows whether its HTTP port, certificate and syslog work. */

@@ -28,8 +28,7 @@ final class HostCheck {
     HostCheck(List<SystemSpec> systems, List<Path> path) {
         this.systems = systems;
         this.hasDriver =
-                systems.stream()
-                        .anyMatch(spec -> spec.resourceAgent() instanceof ResourceAgent.Driver);
+                systems.stream().anyMatch(spec -> spec.firstStep() instanceof ResourceAgent.Driver);
         this.path = path;
     }
 
@@ -52,7 +51,7 @@ final class HostCheck {
         }
         String without = "without the helper, neighbours may take minutes to find an address";
         return systems.stream()
-                .filter(spec -> !(spec.resourceAgent() instanceof ResourceAgent.Driver))
+                .filter(spec -> !(spec.firstStep() instanceof ResourceAgent.Driver))
                 .flatMap(spec -> spec.groups().stream())
                 .flatMap(group -> group.data().stream())
                 .map(datum -> datum.id().contains(":"))

@@ -86,7 +86,7 @@ final class SystemsCheck {
 
     private Finding killed(SystemSpec spec) {
         String check = "system " + spec.name();
-        if (!(spec.resourceAgent() instanceof ResourceAgent.Driver driver)) {
+        if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
             String found =
                     "is held by scripts: it stays when the agent is killed, until `flip release`"
                             + " runs";
