@@ -70,7 +70,7 @@ final class RunResults {
                 new Notice.ScriptRan(
                         run.system(),
                         run.datum(),
-                        word(run),
+                        word(run, holding.configuredDatum().spec()),
                         runOutcome.took(),
                         failed,
                         runOutcome.reason(),
@@ -229,10 +229,13 @@ final class RunResults {
         actions.add(new Action.Publish(notice));
     }
 
-    /** Users of a job have configured neither alive nor down. */
-    private static String word(Run run) {
+    /** Names a run in the log. Each step of a system has words of its own. */
+    private static String word(Run run, SystemSpec spec) {
         if (run.script().equals(ResourceAgent.JOBS)) {
             return run.verb() == Verb.ALIVE ? "start" : "stop";
+        }
+        if (run.step() == Step.DRIVER && spec.has(Step.SCRIPTS)) {
+            return run.verb() == Verb.ALIVE ? "acquisition" : "release";
         }
         return run.verb().word();
     }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +97,8 @@ class StepsClusterTest {
     void aRouteIsRepeatedUntilItIsSetAndABrokenJobTakesAllStepsAlong() throws IOException {
         start();
 
+        fixture.awaitLogLine(Pattern.compile("acquisition of ip/"), "h1");
+
         Files.delete(folder.resolve("provider"));
         awaitHeldBy("h1");
         assertThat(journal()).contains("h1 alive").doesNotContain("h1 down", "job");
@@ -120,7 +123,8 @@ class StepsClusterTest {
         Path hang = create("hang.down.h1");
         Path unfit = create("unfit.h1");
         awaitJournal("h1 job ends", "h1 down unfit with address");
-        assertThat(fixture.ask("h1", "status")).containsPattern("scripts +releasing\\s+job +-");
+        assertThat(Command.attempt("", TIMEOUT, fixture.command("h1", "status")).output())
+                .containsPattern("scripts +releasing\\s+job +-");
         fixture.assertNothingMovesFor(Duration.ofSeconds(11)); // Longer than timeout and lease.
         Files.delete(hang);
         awaitJournal("h2 alive with address", "h2 job starts");
