@@ -40,6 +40,11 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
         awaitSuccess("systemctl is-active sysinit.target");
     }
 
+    /** Process id of the host's systemd, as this machine sees it. */
+    long pid() {
+        return systemd;
+    }
+
     /** Runs shell commands that must succeed, and returns their output. */
     String run(String commands) {
         Command.Result result = attempt(commands);
