@@ -6,6 +6,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
+import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
 import flip.systems.catalog.DatumName;
@@ -39,6 +40,9 @@ public final class Checks {
                         new EpochsGrow(truth),
                         new OneOwner(truth),
                         new AliveIsEntitled(truth),
+                        new StepsInOrder(truth),
+                        new OneJob(truth),
+                        noLoss,
                         quorum,
                         partition,
                         stability,
@@ -84,6 +88,16 @@ public final class Checks {
         chosenViews
                 .durable(server, persistentState)
                 .ifPresent(choice -> each(invariant -> invariant.chosen(choice)));
+    }
+
+    /** The node asked for that run in its last step. A driver may begin it later. */
+    public void requested(ServerId server, Run run, NodeStatus status) {
+        each(invariant -> invariant.requested(server, run, status));
+    }
+
+    /** The node hears of the end of a run. */
+    public void runEnded(ServerId server, Event.RunEnded end) {
+        each(invariant -> invariant.runEnded(server, end));
     }
 
     /** The node started that run in its last step. */

@@ -8,7 +8,6 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
-import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
@@ -69,10 +68,7 @@ final class FenceComesFirst implements Invariant {
                 || !Long.toString(view.epoch()).equals(run.environment().get("FLIP_EPOCH"))) {
             return;
         }
-        if (truth.holds()
-                .of(server, new DatumName(run.system(), run.datum()))
-                .filter(Hold::isRepair)
-                .isPresent()) {
+        if (truth.holds().of(server, DatumStep.of(run)).filter(Hold::isRepair).isPresent()) {
             return; // An owner may put back what it holds.
         }
         SystemSpec spec = truth.document(view.configVersion()).systems().get(run.system());

@@ -3,12 +3,13 @@ package flip.lab.check;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * DatumName that a server holds, from the start of {@code alive} until a {@code down} has
+ * Step of a datum that a server holds, from the start of {@code alive} until a {@code down} has
  * succeeded. It also knows whether there is an excuse for holding the thing too long. All times are
  * those of the simulation.
  */
@@ -20,9 +21,8 @@ public final class Hold {
     private boolean outlived;
 
     private final ServerId server;
-    private final DatumName datum;
+    private final DatumStep datumStep;
     private final Incarnation incarnation;
-    private final boolean driven;
 
     /** For each reason: the time until which nobody could run {@code down}. */
     private final Map<ReleaseBlocker, Duration> hinderedUntil = new EnumMap<>(ReleaseBlocker.class);
@@ -33,11 +33,10 @@ public final class Hold {
     private boolean contested;
     private boolean repair;
 
-    Hold(ServerId server, DatumName datum, Incarnation incarnation, boolean driven) {
+    Hold(ServerId server, DatumStep datumStep, Incarnation incarnation) {
         this.server = server;
-        this.datum = datum;
+        this.datumStep = datumStep;
         this.incarnation = incarnation;
-        this.driven = driven;
     }
 
     public ServerId server() {
@@ -45,7 +44,15 @@ public final class Hold {
     }
 
     public DatumName datum() {
-        return datum;
+        return datumStep.datum();
+    }
+
+    public DatumStep datumStep() {
+        return datumStep;
+    }
+
+    public Step step() {
+        return datumStep.step();
     }
 
     /** Incarnation in which the holder acquired the thing. */
@@ -55,7 +62,7 @@ public final class Hold {
 
     /** Whether a driver holds it. A driver releases it even if the agent is paused or killed. */
     boolean isDriven() {
-        return driven;
+        return step() != Step.SCRIPTS;
     }
 
     /** From now on, nobody can run {@code down} for it. */
@@ -128,6 +135,6 @@ public final class Hold {
 
     @Override
     public String toString() {
-        return datum + " on " + server + " (incarnation " + incarnation.number() + ")";
+        return datumStep + " on " + server + " (incarnation " + incarnation.number() + ")";
     }
 }

@@ -3,6 +3,7 @@ package flip.lab.check;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,20 +11,20 @@ import java.util.TreeMap;
 
 /** Everything that is really held, on all servers. No server can know all of that. */
 public final class Holds {
-    private final TreeMap<DatumName, TreeMap<ServerId, Hold>> byThing = new TreeMap<>();
+    private final TreeMap<DatumStep, TreeMap<ServerId, Hold>> byThing = new TreeMap<>();
 
     /** An {@code alive} starts in that incarnation of the server, by a script or by a driver. */
-    public void begin(ServerId server, DatumName datum, Incarnation incarnation, boolean driven) {
-        Hold hold = new Hold(server, datum, incarnation, driven);
-        Hold before = byThing.computeIfAbsent(datum, unknown -> new TreeMap<>()).put(server, hold);
+    public void begin(ServerId server, DatumStep step, Incarnation incarnation) {
+        Hold hold = new Hold(server, step, incarnation);
+        Hold before = byThing.computeIfAbsent(step, unknown -> new TreeMap<>()).put(server, hold);
         if (before != null && before.incarnation().equals(incarnation)) {
             hold.markRepair();
         }
     }
 
     /** A {@code down} succeeded. */
-    public void end(ServerId server, DatumName datum) {
-        TreeMap<ServerId, Hold> holders = byThing.get(datum);
+    public void end(ServerId server, DatumStep step) {
+        TreeMap<ServerId, Hold> holders = byThing.get(step);
         if (holders != null) {
             holders.remove(server);
         }
@@ -33,13 +34,13 @@ public final class Holds {
      * A {@code down} of that thing ends at that moment. It fails, or takes longer than the guard
      * allows.
      */
-    public void failsAt(ServerId server, DatumName datum, Duration moment) {
-        of(server, datum).ifPresent(hold -> hold.failsAt(moment));
+    public void failsAt(ServerId server, DatumStep step, Duration moment) {
+        of(server, step).ifPresent(hold -> hold.failsAt(moment));
     }
 
     /** From now on, nobody can run {@code down} for that thing. */
-    public void blockRelease(ServerId server, DatumName datum, ReleaseBlocker why) {
-        of(server, datum).ifPresent(hold -> hold.hinder(why));
+    public void blockRelease(ServerId server, DatumStep step, ReleaseBlocker why) {
+        of(server, step).ifPresent(hold -> hold.hinder(why));
     }
 
     /** From now on, nobody can run {@code down} for anything on that server. */
@@ -60,13 +61,13 @@ public final class Holds {
     }
 
     /** The reason is gone, for that thing. */
-    public void free(ServerId server, DatumName datum, ReleaseBlocker why, Duration now) {
-        of(server, datum).ifPresent(hold -> hold.free(why, now));
+    public void free(ServerId server, DatumStep step, ReleaseBlocker why, Duration now) {
+        of(server, step).ifPresent(hold -> hold.free(why, now));
     }
 
     /** The server hears another host claim that thing. */
     public void contest(ServerId server, DatumName datum) {
-        of(server, datum).ifPresent(Hold::contest);
+        of(datum).stream().filter(hold -> hold.server().equals(server)).forEach(Hold::contest);
     }
 
     /** The host is gone, with all that it held. */
@@ -75,15 +76,23 @@ public final class Holds {
     }
 
     /** Hold of that thing on that server. */
-    public Optional<Hold> of(ServerId server, DatumName datum) {
-        TreeMap<ServerId, Hold> holders = byThing.get(datum);
+    public Optional<Hold> of(ServerId server, DatumStep step) {
+        TreeMap<ServerId, Hold> holders = byThing.get(step);
         return holders == null ? Optional.empty() : Optional.ofNullable(holders.get(server));
     }
 
-    /** All holds of that thing. */
+    /** All holds of all steps of a datum. */
     public List<Hold> of(DatumName datum) {
-        TreeMap<ServerId, Hold> holders = byThing.get(datum);
-        return holders == null ? List.of() : List.copyOf(holders.values());
+        return byThing
+                .subMap(
+                        new DatumStep(datum, Step.DRIVER),
+                        true,
+                        new DatumStep(datum, Step.JOB),
+                        true)
+                .values()
+                .stream()
+                .flatMap(holders -> holders.values().stream())
+                .toList();
     }
 
     /** All holds of that server. */

@@ -6,6 +6,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
+import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
 import flip.systems.catalog.DatumName;
@@ -29,6 +30,12 @@ public interface Invariant {
 
     /** A quorum of voters has just now durably accepted a view. */
     default void chosen(ChosenView choice) {}
+
+    /** The node asked for that run in its last step. A driver may begin it later. */
+    default void requested(ServerId server, Run run, NodeStatus status) {}
+
+    /** The node hears of the end of a run. */
+    default void runEnded(ServerId server, Event.RunEnded end) {}
 
     /** The node started that run in its last step. */
     default void running(ServerId server, Run run, NodeStatus status) {}

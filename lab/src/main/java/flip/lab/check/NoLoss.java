@@ -2,6 +2,9 @@ package flip.lab.check;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
+import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
@@ -9,16 +12,23 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.Run;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * I6: within a bound after the last fault, everything is as it should be.
@@ -29,21 +39,60 @@ import java.util.function.Predicate;
  *   <li>Every other server is down.
  *   <li>Every datum that some server may have is alive: on exactly one server if sharded, on all if
  *       replicated.
+ *   <li>Its owner holds each of its steps, and runs the job of its group.
  *   <li>Nobody has yet to release anything.
  *   <li>Every constraint with {@code --for} has expired.
  *   <li>Whoever is excluded from a group is up, and another server has it.
  * </ul>
  */
-public final class NoLoss {
+public final class NoLoss implements Invariant {
     private static final ImmutableSet<HoldingState> TO_BE_RELEASED =
             ImmutableSet.of(HoldingState.RELEASING, HoldingState.UNKNOWN);
 
     private final GroundTruth truth;
     private final ChosenViews chosenViews;
 
+    /**
+     * New data that have failed on a server. Their group goes on without them, until an operator
+     * acts.
+     */
+    private final SetMultimap<DatumName, ServerId> skipped = TreeMultimap.create();
+
     NoLoss(GroundTruth truth, ChosenViews chosenViews) {
         this.truth = truth;
         this.chosenViews = chosenViews;
+    }
+
+    @Override
+    public void onNotice(ServerId server, Notice notice) {
+        if (notice instanceof Notice.Told told
+                && told.sentence().contains("goes on without its new datum")) {
+            skipped.put(
+                    new DatumName(
+                            Objects.requireNonNull(told.fields().get("system")),
+                            Objects.requireNonNull(told.fields().get("datum"))),
+                    server);
+        }
+    }
+
+    @Override
+    public void requested(ServerId server, Run run, NodeStatus status) {
+        if (run.verb() == Verb.ALIVE) {
+            skipped.remove(DatumStep.of(run).datum(), server);
+        }
+    }
+
+    /** Data that a server has reported to skip. */
+    public Set<DatumName> skipped() {
+        return ImmutableSet.copyOf(skipped.keySet());
+    }
+
+    /**
+     * Returns those owners that must hold the datum, because they have not reported that they skip
+     * it.
+     */
+    public List<ServerId> withoutSkipping(DatumName datum, List<ServerId> owners) {
+        return owners.stream().filter(it -> !skipped.containsEntry(datum, it)).toList();
     }
 
     /**
@@ -235,27 +284,57 @@ public final class NoLoss {
                 holders.add(hold.server());
             }
         }
-        if (!holders.equals(new TreeSet<>(intended))) {
+        if (!holders.equals(new TreeSet<>(withoutSkipping(datumName, intended)))) {
             return Optional.of(
                     datumName + " is held by " + holders + ", and meant for " + intended);
         }
         for (ServerId holder : holders) {
-            if (!isAlive(holder, datumName)) {
-                return Optional.of(datumName + " is not alive yet on " + holder);
+            Optional<String> lacks = incomplete(holder, datumName);
+            if (lacks.isPresent()) {
+                return lacks.map(what -> datumName + " " + what + " on " + holder);
             }
         }
         return Optional.empty();
     }
 
-    private boolean isAlive(ServerId server, DatumName datumName) {
-        return truth.status(server).stream()
-                .flatMap(
-                        status ->
-                                Optional.ofNullable(status.systems().get(datumName.system()))
-                                        .stream())
+    private Optional<String> incomplete(ServerId server, DatumName datum) {
+        Optional<NodeStatus> status = truth.status(server);
+        Optional<NodeStatus.DatumStatus> alive = status.flatMap(it -> findAlive(it, datum));
+        if (alive.isEmpty()) {
+            return Optional.of("is not alive yet");
+        }
+        if (alive.get().outdated()) {
+            return Optional.empty(); // It was rolled back to former steps.
+        }
+        SystemSpec spec =
+                Objects.requireNonNull(
+                        truth.document(status.orElseThrow().view().configVersion())
+                                .systems()
+                                .get(datum.system()));
+        Predicate<DatumName> inGroup = PlannedGroup.movesWith(status.orElseThrow(), datum);
+        List<Step> held =
+                truth.holds().byServer(server).stream()
+                        .filter(
+                                it ->
+                                        it.datum().equals(datum)
+                                                || (it.step() == Step.JOB
+                                                        && inGroup.test(it.datum())))
+                        .map(Hold::step)
+                        .toList();
+        return spec.steps().stream()
+                .map(ResourceAgent::step)
+                .filter(step -> !held.contains(step))
+                .map(step -> "lacks its step " + step)
+                .findFirst();
+    }
+
+    private static Optional<NodeStatus.DatumStatus> findAlive(
+            NodeStatus status, DatumName datumName) {
+        return Stream.ofNullable(status.systems().get(datumName.system()))
                 .flatMap(system -> system.groups().values().stream())
                 .flatMap(lot -> Optional.ofNullable(lot.data().get(datumName.datum())).stream())
-                .anyMatch(datum -> datum.state() == HoldingState.ALIVE);
+                .filter(datum -> datum.state() == HoldingState.ALIVE)
+                .findFirst();
     }
 
     private Optional<String> superfluous(NodeStatus status, Collection<ServerId> connected) {

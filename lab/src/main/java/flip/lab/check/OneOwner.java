@@ -11,7 +11,8 @@ import java.util.List;
 /**
  * I3: under {@code stop}, at most one server holds a datum of a sharded system or a singleton.
  * There is an excuse if a server could not release it when the lease ended ({@link
- * Hold#isExcused}). For instance, its agent was paused or killed, and only that runs scripts.
+ * Hold#isExcused}). For instance, its agent was paused or killed, and only that runs scripts. Each
+ * step needs its own excuse: a slow script excuses neither the address nor the job.
  */
 final class OneOwner implements Invariant {
     private final GroundTruth truth;
@@ -34,17 +35,17 @@ final class OneOwner implements Invariant {
     }
 
     private void check(DatumName datum) {
-        if (!isExclusive(datum)) {
+        if (!isExclusive(truth, datum)) {
             return;
         }
         List<Hold> holders =
                 truth.holds().of(datum).stream().filter(hold -> !isExcused(truth, hold)).toList();
-        if (holders.size() > 1) {
+        if (holders.stream().map(Hold::server).distinct().count() > 1) {
             throw new Violation("I3", datum + " has two owners: " + holders);
         }
     }
 
-    private boolean isExclusive(DatumName datum) {
+    static boolean isExclusive(GroundTruth truth, DatumName datum) {
         return truth.system(datum.system())
                 .filter(system -> system.kind() != SystemSpec.Kind.REPLICATE)
                 .filter(system -> system.policy() == SystemSpec.NoQuorumPolicy.STOP)

@@ -168,6 +168,7 @@ final class Chaos {
             case FORGERY -> forge();
             case NO_INTERFACE -> become(host, Fitness.UNFIT);
             case UNFIT -> failChecks(host);
+            case STEPS -> failStep(host);
             case STRAY_DATUM -> reportStray(host);
             default -> throw new AssertionError(fault + " is no event");
         }
@@ -334,6 +335,13 @@ final class Chaos {
                                                 it.system(), it.datum(), Step.SCRIPTS, "gone")));
     }
 
+    private void failStep(SimHost host) {
+        List<Hold> holds = cluster.holds().byServer(host.id());
+        if (!holds.isEmpty()) {
+            host.deliver(RandomSteps.failure(any(holds), random));
+        }
+    }
+
     private void reportStray(SimHost host) {
         SystemSpec system = any(cluster.simConfig().systems());
         String datum = any(any(system.groups()).data()).id();
@@ -388,7 +396,10 @@ final class Chaos {
 
     private void reconfigure(SimHost host) {
         if (host.isRunning() && cluster.checks().chosenViews().highest().isPresent()) {
-            SimConfig usual = ConfigChange.of(cluster.simConfig(), random);
+            SimConfig usual =
+                    plan.faults().contains(Fault.STEPS) && random.nextInt(3) != 0
+                            ? RandomSteps.change(cluster.simConfig(), random)
+                            : ConfigChange.of(cluster.simConfig(), random);
             SimConfig next =
                     rosters.nextInt(ROSTER_SHARE) == 0
                             ? ConfigChange.ofRoster(

@@ -110,7 +110,7 @@ final class DegradedPhase {
     /** Lets each {@code down} of a held datum fail: at once, or at its timeout. */
     void breakDown(Hold hold, boolean hangs) {
         log("down " + (hangs ? "hangs" : "fails") + " for " + hold);
-        cluster.host(hold.server()).scripts().breakDown(hold.datum(), hangs);
+        cluster.host(hold.server()).scripts().breakDown(hold.datumStep(), hangs);
         stuck.add(hold.datum());
     }
 
@@ -129,6 +129,7 @@ final class DegradedPhase {
             case STOP -> host.deliver(new Event.Leave());
             case DRAIN -> drain(host);
         }
+        stuck.addAll(cluster.checks().noLoss().skipped());
         Progress progress = new Progress(cluster, host.id(), spec, stuck);
         Duration deadline = start.plus(bound());
         while (progress.findUnowned().isPresent()) {

@@ -1,6 +1,7 @@
 package flip.lab.sim;
 
 import flip.lab.check.Checks;
+import flip.lab.check.DatumStep;
 import flip.lab.check.Holds;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -8,9 +9,7 @@ import flip.systems.DriverLease;
 import flip.systems.Event;
 import flip.systems.LastWillMessages;
 import flip.systems.Run;
-import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
-import flip.systems.catalog.Step;
 import flip.systems.catalog.Verb;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -156,8 +155,9 @@ final class Driver {
             return;
         }
         Moment now = clock.at(simulation.nowNanos());
-        for (DatumName datum : has.things()) {
-            leases.renew(datum.system(), simEnvironment.leaseOf(datum.system(), now, quorumLease));
+        for (DatumStep step : has.things()) {
+            String system = step.datum().system();
+            leases.renew(system, simEnvironment.leaseOf(system, now, quorumLease));
         }
         leases.lookLater();
         // The quorum's lease changes only in a step of the node.
@@ -196,7 +196,7 @@ final class Driver {
     private void begin(Run run) {
         will.agentSpeaks();
         if (run.verb() == Verb.ALIVE) {
-            has.add(datum(run));
+            has.add(DatumStep.of(run));
         }
         scripts.run(run);
         leases.lookLater();
@@ -204,10 +204,6 @@ final class Driver {
 
     private boolean isMine(Run run) {
         return run.resourceAgent().equals(new ResourceAgent.Driver(name));
-    }
-
-    private static DatumName datum(Run run) {
-        return new DatumName(run.system(), run.datum());
     }
 
     /** A run has ended, so what was released is not held here any more. */
@@ -298,8 +294,8 @@ final class Driver {
 
     private void giveBackAll() {
         boolean all = true;
-        for (DatumName datum : has.things()) {
-            all &= has.givesBack(datum);
+        for (DatumStep step : has.things()) {
+            all &= has.givesBack(step);
         }
         if (all) {
             will.say();
@@ -352,9 +348,10 @@ final class Driver {
     }
 
     private void tellOfEnd(String reason) {
-        for (DatumName datum : has.things()) {
+        for (DatumStep step : has.things()) {
             agent.deliver(
-                    new Event.Lost(datum.system(), datum.datum(), Step.ofDriver(name), reason));
+                    new Event.Lost(
+                            step.datum().system(), step.datum().datum(), step.step(), reason));
         }
         untold++;
         agent.deliver(new Event.DriverEnded(name));
@@ -397,18 +394,18 @@ final class Driver {
         if (!process.is(SimDriverPhase.READY) || clock.isAsleep()) {
             return;
         }
-        List<DatumName> due = has.ofSystems(leases.over());
-        List<DatumName> given = due.stream().filter(has::givesBack).toList();
+        List<DatumStep> due = has.ofSystems(leases.over());
+        List<DatumStep> given = due.stream().filter(has::givesBack).toList();
         if (!given.isEmpty() && has.isEmpty()) {
             will.inSilence(this::sayLastWords);
         }
-        for (DatumName datum : due) {
-            scripts.abort(run -> datum(run).equals(datum) && run.verb() == Verb.ALIVE);
+        for (DatumStep step : due) {
+            scripts.abort(run -> DatumStep.of(run).equals(step) && run.verb() == Verb.ALIVE);
             agent.deliver(
                     new Event.Lost(
-                            datum.system(),
-                            datum.datum(),
-                            Step.ofDriver(name),
+                            step.datum().system(),
+                            step.datum().datum(),
+                            step.step(),
                             "its lease has ended"));
         }
         leases.lookLater();

@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import flip.lab.check.Checks;
 import flip.lab.check.Holds;
 import flip.membership.protocol.Moment;
@@ -10,15 +11,19 @@ import flip.systems.Event;
 import flip.systems.LastWillMessages;
 import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** All drivers of one host. Each holds the data of the systems that name it. */
 final class Drivers {
-    /** Names of the drivers. */
+    /** Names of the drivers, without that of jobs. */
     static final ImmutableList<String> NAMES = ImmutableList.of("hold", "grip");
 
     private final ImmutableMap<String, Driver> all;
+
+    /** The driver of jobs starts with its first run. So seeds without jobs do not depend on it. */
+    private boolean hasJobs;
 
     Drivers(
             ServerId server,
@@ -30,7 +35,7 @@ final class Drivers {
             Scripts scripts,
             Driver.Agent agent) {
         ImmutableMap.Builder<String, Driver> made = ImmutableMap.builder();
-        for (String name : NAMES) {
+        for (String name : Iterables.concat(NAMES, List.of(ResourceAgent.JOBS))) {
             made.put(
                     name,
                     new Driver(
@@ -48,12 +53,12 @@ final class Drivers {
     }
 
     List<Driver> all() {
-        return all.values().asList();
+        return all.values().asList().subList(0, hasJobs ? all.size() : NAMES.size());
     }
 
     /** Random driver. */
     Driver any(RandomGenerator random) {
-        return all().get(random.nextInt(all.size()));
+        return all().get(random.nextInt(all().size()));
     }
 
     Driver of(String name) {
@@ -98,6 +103,10 @@ final class Drivers {
 
     /** Hands a run to its driver. Returns whether it begins at once. */
     boolean run(Run run, ResourceAgent.Driver resourceAgent, Moment quorumLease) {
+        if (resourceAgent.step() == Step.JOB && !hasJobs) {
+            hasJobs = true;
+            of(ResourceAgent.JOBS).agentStarts();
+        }
         return of(resourceAgent.named()).run(run, quorumLease);
     }
 

@@ -76,7 +76,12 @@ public enum Fault {
     /** Two operators give orders at the same time. They also add and remove voters. */
     ORDERS,
     /** The systems have a fence. It may fail, or take long. */
-    FENCE;
+    FENCE,
+    /**
+     * The systems have several steps, and groups several data. A step fails or is lost while it is
+     * held. New configurations change the steps and the groups.
+     */
+    STEPS;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

@@ -1,10 +1,10 @@
 package flip.lab.sim;
 
 import flip.lab.check.Checks;
+import flip.lab.check.DatumStep;
 import flip.lab.check.Holds;
 import flip.lab.check.ReleaseBlocker;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.DatumName;
 import java.time.Duration;
 import java.util.Collection;
 
@@ -46,24 +46,24 @@ final class InvariantExemptions {
     }
 
     /** From now on, nobody can run {@code down} for these things. */
-    void begins(ReleaseBlocker why, Collection<DatumName> things) {
-        things.forEach(datum -> holds.blockRelease(server, datum, why));
+    void begins(ReleaseBlocker why, Collection<DatumStep> things) {
+        things.forEach(step -> holds.blockRelease(server, step, why));
     }
 
     /** The reason is gone. */
-    void ends(ReleaseBlocker why, Collection<DatumName> things) {
-        things.forEach(datum -> holds.free(server, datum, why, now()));
+    void ends(ReleaseBlocker why, Collection<DatumStep> things) {
+        things.forEach(step -> holds.free(server, step, why, now()));
         lookLater();
     }
 
     /** A {@code down} of that thing has failed. */
-    void failed(DatumName datum) {
-        holds.failsAt(server, datum, now());
+    void failed(DatumStep step) {
+        holds.failsAt(server, step, now());
     }
 
     /** A {@code down} of that thing takes until then, which is too late. */
-    void late(DatumName datum, long untilNanos) {
-        holds.failsAt(server, datum, Duration.ofNanos(untilNanos));
+    void late(DatumStep step, long untilNanos) {
+        holds.failsAt(server, step, Duration.ofNanos(untilNanos));
     }
 
     private Duration now() {

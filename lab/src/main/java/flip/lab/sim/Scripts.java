@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import flip.lab.check.DatumStep;
 import flip.lab.check.Holds;
 import flip.lab.check.ReleaseBlocker;
 import flip.lab.check.Violation;
@@ -40,8 +41,8 @@ final class Scripts {
             this.end = end;
         }
 
-        DatumName datum() {
-            return new DatumName(run.system(), run.datum());
+        DatumStep step() {
+            return DatumStep.of(run);
         }
     }
 
@@ -56,10 +57,10 @@ final class Scripts {
     private final TreeMap<Long, Work> works = new TreeMap<>();
 
     /** For each thing whose last {@code down} failed: the time of the first failure in a row. */
-    private final TreeMap<DatumName, Long> failingSince = new TreeMap<>();
+    private final TreeMap<DatumStep, Long> failingSince = new TreeMap<>();
 
     /** Data whose {@code down} always fails, and whether it hangs first. */
-    private final TreeMap<DatumName, Boolean> broken = new TreeMap<>();
+    private final TreeMap<DatumStep, Boolean> broken = new TreeMap<>();
 
     private ScriptBehavior scriptBehavior;
     private int boot;
@@ -87,23 +88,23 @@ final class Scripts {
         scriptBehavior = now;
     }
 
-    /** Lets each {@code down} of a datum fail from now on: at once, or at its timeout. */
-    void breakDown(DatumName datum, boolean hangs) {
-        broken.put(datum, hangs);
+    /** Lets each {@code down} of a step fail from now on: at once, or at its timeout. */
+    void breakDown(DatumStep step, boolean hangs) {
+        broken.put(step, hangs);
     }
 
     /** Starts a run. */
     void run(Run run) {
-        DatumName datum = new DatumName(run.system(), run.datum());
+        DatumStep step = DatumStep.of(run);
         for (Work other : works.values()) {
-            if (other.datum().equals(datum)) {
+            if (other.step().equals(step)) {
                 throw new Violation(
                         "scripts",
                         server
                                 + " starts "
                                 + run.verb()
                                 + " of "
-                                + datum
+                                + step
                                 + " while "
                                 + other.run.verb()
                                 + " still runs");
@@ -126,13 +127,13 @@ final class Scripts {
             takes = limit;
             end = End.FAILURE;
         }
-        if (!alive && broken.containsKey(datum)) {
-            takes = broken.get(datum) ? limit : takes;
+        if (!alive && broken.containsKey(step)) {
+            takes = broken.get(step) ? limit : takes;
             end = End.FAILURE;
         }
         long at = simulation.nowNanos() + takes;
         if (!alive) {
-            isLowered(datum, at, end != End.SUCCESS || takes > scriptBehavior.latestDownNanos());
+            isLowered(step, at, end != End.SUCCESS || takes > scriptBehavior.latestDownNanos());
         }
         Work work = new Work(run, simulation.nowNanos(), at, end);
         works.put(run.id(), work);
@@ -143,10 +144,10 @@ final class Scripts {
      * A {@code down} of that thing has begun, and ends then. The thing may be left from a killed
      * agent.
      */
-    private void isLowered(DatumName datum, long untilNanos, boolean badly) {
-        holds.free(server, datum, ReleaseBlocker.KILL, Duration.ofNanos(simulation.nowNanos()));
+    private void isLowered(DatumStep step, long untilNanos, boolean badly) {
+        holds.free(server, step, ReleaseBlocker.KILL, Duration.ofNanos(simulation.nowNanos()));
         if (badly) {
-            holds.failsAt(server, datum, Duration.ofNanos(untilNanos));
+            holds.failsAt(server, step, Duration.ofNanos(untilNanos));
         }
     }
 
@@ -166,15 +167,15 @@ final class Scripts {
         Duration took = Duration.ofNanos(simulation.nowNanos() - work.sinceNanos);
         if (work.run.verb() == Verb.DOWN) {
             if (work.end == End.SUCCESS) {
-                holds.end(server, work.datum());
-                failingSince.remove(work.datum());
+                holds.end(server, work.step());
+                failingSince.remove(work.step());
             } else {
-                failingSince.putIfAbsent(work.datum(), simulation.nowNanos());
-                holds.failsAt(server, work.datum(), Duration.ofNanos(simulation.nowNanos()));
+                failingSince.putIfAbsent(work.step(), simulation.nowNanos());
+                holds.failsAt(server, work.step(), Duration.ofNanos(simulation.nowNanos()));
             }
         }
         if (work.end == End.SUCCESS && work.run.verb() == Verb.ALIVE) {
-            raised.accept(work.datum());
+            raised.accept(work.step().datum());
         }
         RunOutcome runOutcome =
                 switch (work.end) {
@@ -270,9 +271,9 @@ final class Scripts {
                 .orElse(Duration.ZERO);
     }
 
-    /** Whether the last {@code down} of that thing failed. */
+    /** Whether the last {@code down} of a step of that datum failed. */
     boolean isFailing(DatumName datum) {
-        return failingSince.containsKey(datum);
+        return failingSince.keySet().stream().anyMatch(it -> it.datum().equals(datum));
     }
 
     /** Number of started runs. */

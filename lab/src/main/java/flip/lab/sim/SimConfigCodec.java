@@ -77,9 +77,7 @@ final class SimConfigCodec implements ClusterSpecReader {
                     it.parallel(),
                     it.conflict(),
                     "," + it.servers().stream().map(ServerId::value).collect(joining(",")),
-                    it.firstStep() instanceof ResourceAgent.Driver driver
-                            ? driver.named()
-                            : SCRIPTED);
+                    it.steps().stream().map(SimConfigCodec::word).collect(joining(",")));
             if (!it.supervision().health().isEmpty()) {
                 line(
                         text,
@@ -248,7 +246,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                         .map(Server::id)
                         .filter(id -> carriers.contains(id.value()))
                         .collect(ImmutableList.toImmutableList()),
-                ImmutableList.of(resourceAgent(words.get(12))),
+                COMMAS.splitToStream(words.get(12))
+                        .map(SimConfigCodec::resourceAgent)
+                        .collect(ImmutableList.toImmutableList()),
                 SystemSpec.NoQuorumPolicy.valueOf(words.get(3)),
                 SystemSpec.Conflict.valueOf(words.get(10)),
                 millis(words, 4),
@@ -269,6 +269,10 @@ final class SimConfigCodec implements ClusterSpecReader {
                 COMMAS.splitToStream(words.get(2))
                         .map(ServerId::new)
                         .collect(ImmutableList.toImmutableList()));
+    }
+
+    private static String word(ResourceAgent tool) {
+        return tool instanceof ResourceAgent.Driver driver ? driver.named() : SCRIPTED;
     }
 
     private static ResourceAgent resourceAgent(String word) {

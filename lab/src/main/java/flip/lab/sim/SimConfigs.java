@@ -27,38 +27,34 @@ final class SimConfigs {
     }
 
     static SystemSpec withTool(SystemSpec it, ResourceAgent resourceAgent) {
-        return copy(it, it.groups(), it.servers(), resourceAgent);
+        return withSteps(it, ImmutableList.of(resourceAgent));
+    }
+
+    static SystemSpec withSteps(SystemSpec it, ImmutableList<ResourceAgent> steps) {
+        return copy(it, it.groups(), it.servers(), steps, it.conflict());
     }
 
     static SystemSpec withConflict(SystemSpec it, SystemSpec.Conflict conflict) {
-        return copy(it, it.groups(), it.servers(), it.firstStep(), conflict);
+        return copy(it, it.groups(), it.servers(), it.steps(), conflict);
     }
 
     private static SystemSpec copy(
             SystemSpec it, ImmutableList<DataGroup> groups, ImmutableList<ServerId> servers) {
-        return copy(it, groups, servers, it.firstStep());
+        return copy(it, groups, servers, it.steps(), it.conflict());
     }
 
     private static SystemSpec copy(
             SystemSpec it,
             ImmutableList<DataGroup> groups,
             ImmutableList<ServerId> servers,
-            ResourceAgent resourceAgent) {
-        return copy(it, groups, servers, resourceAgent, it.conflict());
-    }
-
-    private static SystemSpec copy(
-            SystemSpec it,
-            ImmutableList<DataGroup> groups,
-            ImmutableList<ServerId> servers,
-            ResourceAgent resourceAgent,
+            ImmutableList<ResourceAgent> steps,
             SystemSpec.Conflict conflict) {
         return new SystemSpec(
                 it.name(),
                 it.kind(),
                 groups,
                 servers,
-                ImmutableList.of(resourceAgent),
+                steps,
                 it.policy(),
                 conflict,
                 it.timeout(),

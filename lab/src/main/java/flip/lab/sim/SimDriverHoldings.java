@@ -1,9 +1,9 @@
 package flip.lab.sim;
 
+import flip.lab.check.DatumStep;
 import flip.lab.check.Holds;
 import flip.lab.check.ReleaseBlocker;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.DatumName;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -18,13 +18,13 @@ final class SimDriverHoldings {
     private final Scripts scripts;
     private final RandomGenerator random;
     private final InvariantExemptions exemptions;
-    private final TreeSet<DatumName> things = new TreeSet<>();
+    private final TreeSet<DatumStep> things = new TreeSet<>();
 
     /**
      * Things that are still held, but that no process releases by itself. Former processes held
      * them, or this one forgot them, or failed to release them.
      */
-    private final TreeSet<DatumName> left = new TreeSet<>();
+    private final TreeSet<DatumStep> left = new TreeSet<>();
 
     /** Whether the agent is gone. */
     private boolean orphaned;
@@ -54,42 +54,42 @@ final class SimDriverHoldings {
         forgetful = forgetsFailed;
     }
 
-    void add(DatumName datum) {
-        things.add(datum);
-        left.remove(datum);
+    void add(DatumStep step) {
+        things.add(step);
+        left.remove(step);
     }
 
     boolean isEmpty() {
         return things.isEmpty();
     }
 
-    List<DatumName> things() {
+    List<DatumStep> things() {
         return List.copyOf(things);
     }
 
-    List<DatumName> ofSystems(Collection<String> systems) {
-        return things.stream().filter(datum -> systems.contains(datum.system())).toList();
+    List<DatumStep> ofSystems(Collection<String> systems) {
+        return things.stream().filter(step -> systems.contains(step.datum().system())).toList();
     }
 
     /** Forgets what was released. */
     void lookAround() {
         left.removeIf(this::isGone);
         things.removeIf(this::isGone);
-        for (DatumName datum : things()) {
-            if (forgetful && scripts.isFailing(datum)) {
-                things.remove(datum);
-                isLeft(datum);
+        for (DatumStep step : things()) {
+            if (forgetful && scripts.isFailing(step.datum())) {
+                things.remove(step);
+                isLeft(step);
             }
         }
     }
 
-    private boolean isGone(DatumName datum) {
-        return holds.of(server, datum).isEmpty();
+    private boolean isGone(DatumStep step) {
+        return holds.of(server, step).isEmpty();
     }
 
     /** Everything is held until that time, which is longer than promised. */
     void isLate(long untilNanos) {
-        things.forEach(datum -> exemptions.late(datum, untilNanos));
+        things.forEach(step -> exemptions.late(step, untilNanos));
     }
 
     /** The agent pauses, so nobody releases what is left. A short pause does not count. */
@@ -124,13 +124,13 @@ final class SimDriverHoldings {
     }
 
     /** From now on, the thing is released only on request. */
-    private void isLeft(DatumName datum) {
-        left.add(datum);
+    private void isLeft(DatumStep step) {
+        left.add(step);
         if (orphaned) {
-            exemptions.begins(ReleaseBlocker.KILL, List.of(datum));
+            exemptions.begins(ReleaseBlocker.KILL, List.of(step));
         }
         if (agentStandsStill) {
-            exemptions.begins(ReleaseBlocker.AGENT, List.of(datum));
+            exemptions.begins(ReleaseBlocker.AGENT, List.of(step));
         }
     }
 
@@ -146,16 +146,16 @@ final class SimDriverHoldings {
     }
 
     /** Releases a thing, in a few tries. Returns whether that succeeded. */
-    boolean givesBack(DatumName datum) {
+    boolean givesBack(DatumStep step) {
         for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
             if (random.nextDouble() >= failures) {
-                holds.end(server, datum);
-                things.remove(datum);
+                holds.end(server, step);
+                things.remove(step);
                 return true;
             }
         }
-        exemptions.failed(datum);
-        isLeft(datum);
+        exemptions.failed(step);
+        isLeft(step);
         return false;
     }
 }

@@ -200,8 +200,8 @@ final class SimElections implements SimHost.Listener {
             for (Datum datum : group.data()) {
                 DatumName name = new DatumName(spec.name(), datum.id());
                 List<ServerId> holders =
-                        cluster.holds().of(name).stream().map(Hold::server).toList();
-                if (!holders.equals(wanted)) {
+                        cluster.holds().of(name).stream().map(Hold::server).distinct().toList();
+                if (!holders.equals(cluster.checks().noLoss().withoutSkipping(name, wanted))) {
                     return Optional.of(
                             name + " is held by " + holders + ", and should follow to " + wanted);
                 }

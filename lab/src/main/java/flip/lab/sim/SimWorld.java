@@ -3,6 +3,7 @@ package flip.lab.sim;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import flip.lab.check.Checks;
+import flip.lab.check.DatumStep;
 import flip.membership.Notice;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -149,7 +150,8 @@ final class SimWorld implements World {
                 .log(
                         simulation.nowNanos(),
                         id,
-                        () -> "runs " + run.verb() + " " + run.system() + "/" + run.datum());
+                        () -> "runs " + run.verb() + " " + DatumStep.of(run));
+        stepObserver.requests(run);
         if (!(run.resourceAgent() instanceof ResourceAgent.Driver driver)) {
             stepObserver.begins(run);
             scripts.run(run);

@@ -1,6 +1,7 @@
 package flip.lab.sim;
 
 import flip.lab.check.Checks;
+import flip.lab.check.DatumStep;
 import flip.lab.check.Holds;
 import flip.lab.check.Violation;
 import flip.membership.Notice;
@@ -9,8 +10,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
-import flip.systems.catalog.DatumName;
-import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +20,18 @@ final class StepObserver {
     private final Checks checks;
     private final Holds holds;
     private final List<Run> begun = new ArrayList<>();
+    private final List<Run> requested = new ArrayList<>();
     private boolean installed;
 
     StepObserver(ServerId id, Checks checks, Holds holds) {
         this.id = id;
         this.checks = checks;
         this.holds = holds;
+    }
+
+    /** The node asks for a run. */
+    void requests(Run run) {
+        requested.add(run);
     }
 
     /** The node starts a run, and the run begins in this step. */
@@ -41,11 +46,15 @@ final class StepObserver {
 
     /** The node is gone. */
     void forgets() {
+        requested.clear();
         begun.clear();
     }
 
     /** Runs a step of the node. A failed assertion of the node is a violation like any other. */
     void steps(Runnable step, Event event) {
+        if (event instanceof Event.RunEnded end) {
+            checks.runEnded(id, end);
+        }
         try {
             step.run();
         } catch (AssertionError broken) {
@@ -58,16 +67,14 @@ final class StepObserver {
     /** A run begins, for a node with that status. */
     void begun(Run run, NodeStatus status) {
         if (run.verb() == Verb.ALIVE) {
-            DatumName datum = new DatumName(run.system(), run.datum());
-            boolean driven = run.resourceAgent() instanceof ResourceAgent.Driver;
-            holds.begin(id, datum, status.incarnation(), driven);
+            holds.begin(id, DatumStep.of(run), status.incarnation());
         }
         checks.running(id, run, status);
     }
 
     /** A step is over. */
     void stepped(Core core, Moment now) {
-        if (begun.isEmpty() && !installed) {
+        if (requested.isEmpty() && !installed) {
             return;
         }
         NodeStatus status = core.status(now);
@@ -75,6 +82,8 @@ final class StepObserver {
             installed = false;
             checks.installed(id, status);
         }
+        requested.forEach(run -> checks.requested(id, run, status));
+        requested.clear();
         List<Run> runs = List.copyOf(begun);
         begun.clear();
         runs.forEach(run -> begun(run, status));

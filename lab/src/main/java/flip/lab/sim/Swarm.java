@@ -148,7 +148,10 @@ public record Swarm(
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
         double share = 0.15 + 0.55 * random.nextDouble();
         for (Fault fault : Fault.values()) {
-            if (!LATER.contains(fault) && fault != Fault.ORDERS && fault != Fault.FENCE) {
+            if (!LATER.contains(fault)
+                    && fault != Fault.ORDERS
+                    && fault != Fault.FENCE
+                    && fault != Fault.STEPS) {
                 draw(fault, share, random, faults);
             }
         }
@@ -161,8 +164,11 @@ public record Swarm(
                 faults.contains(Fault.UNFIT) ? SimConfigs.withHealth(simConfig, random) : simConfig;
         draw(Fault.ORDERS, share, random, faults);
         draw(Fault.FENCE, share, random, faults);
+        SimConfig fenced =
+                faults.contains(Fault.FENCE) ? SimConfigs.withFences(checked, random) : checked;
+        draw(Fault.STEPS, share, random, faults);
         return new Scenario(
-                faults.contains(Fault.FENCE) ? SimConfigs.withFences(checked, random) : checked,
+                faults.contains(Fault.STEPS) ? RandomSteps.addTo(fenced, random) : fenced,
                 Sets.immutableEnumSet(faults),
                 pace,
                 spans,

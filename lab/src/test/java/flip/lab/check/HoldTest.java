@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,10 @@ class HoldTest {
     private static final Duration GUARD = Duration.ofMillis(200);
 
     private final Hold hold =
-            new Hold(new ServerId("a"), new DatumName("lock", "x"), new Incarnation(1, 1), false);
+            new Hold(
+                    new ServerId("a"),
+                    new DatumStep(new DatumName("lock", "x"), Step.SCRIPTS),
+                    new Incarnation(1, 1));
 
     private boolean isExcusedAt(long millis) {
         return hold.isExcused(Duration.ofMillis(millis), LEASE_END, GUARD);

@@ -50,7 +50,7 @@ class MutantControlsTest {
                     "flip.membership.Proposer",
                     "known.isFormed() ? known.quorum() : voters.size();",
                     "Math.max(1, (known.isFormed() ? known.quorum() : voters.size()) - 1);");
-    private static final Mutant WILL_COVERS_LESS =
+    static final Mutant WILL_COVERS_LESS =
             Mutant.of("flip.systems.LastWillTracker", "|| (!takingBack", "|| true || (!takingBack")
                     .and("flip.systems.LastWillTracker", "held.size() == 1", "!held.isEmpty()");
     private static final Mutant GRANT_IS_FORGOTTEN =

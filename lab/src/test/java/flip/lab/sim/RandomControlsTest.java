@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rule;
 import flip.membership.Rules;
+import java.util.EnumSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class RandomControlsTest {
     static final Swarm SMALL =
-            Swarm.ALL.sizes(3).onlookers(0).chaos(40).timings(Swarm.timing(100, 250, 60, 0, 3));
+            Swarm.ALL
+                    .allowing(EnumSet.complementOf(EnumSet.of(Fault.STEPS)))
+                    .sizes(3)
+                    .onlookers(0)
+                    .chaos(40)
+                    .timings(Swarm.timing(100, 250, 60, 0, 3));
     private static final Swarm LONG_GUARD = SMALL.timings(Swarm.timing(100, 250, 200, 0, 3));
 
     /**
