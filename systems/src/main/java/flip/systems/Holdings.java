@@ -171,6 +171,7 @@ final class Holdings {
      * there are too many, they keep all their data, so that no further one is needed.
      */
     void planned(Plan plan) {
+        followRenamedGroups(plan);
         Set<String> kept = new TreeSet<>();
         if (!isRoomFor("")) {
             all().stream()
@@ -191,6 +192,33 @@ final class Holdings {
             }
             if (!holding.isGroupJob()) {
                 plan.find(holding.name()).map(PlacedGroup::name).ifPresent(holding::setGroup);
+            }
+        }
+    }
+
+    /**
+     * I18: a group without an id changes its name with its first datum. Its job must still count as
+     * that of the group.
+     */
+    private void followRenamedGroups(Plan plan) {
+        if (plan.groups().keySet().containsAll(groupJobs.keySet())) {
+            return;
+        }
+        Map<DataGroupName, DataGroupName> newNames = new TreeMap<>();
+        for (Holding holding : all()) {
+            if (holding.isHeld()
+                    && holding.isAcquiredHere()
+                    && !plan.groups().containsKey(holding.group())) {
+                plan.find(holding.name())
+                        .ifPresent(placed -> newNames.putIfAbsent(holding.group(), placed.name()));
+            }
+        }
+        for (Holding job : List.copyOf(groupJobs.values())) {
+            DataGroupName name = newNames.get(job.group());
+            if (name != null && !groupJobs.containsKey(name)) {
+                uncount(job);
+                job.setGroup(name);
+                count(job);
             }
         }
     }

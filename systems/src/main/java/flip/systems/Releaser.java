@@ -1,5 +1,6 @@
 package flip.systems;
 
+import com.google.common.collect.Iterables;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -7,6 +8,7 @@ import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
@@ -145,7 +147,8 @@ final class Releaser {
                 entitled && (leaving || !all) ? lastSteps(due) : Map.of();
         for (Holding holding : due) {
             if (!holding.isDownDue(now)
-                    || holding.position() < lastSteps.getOrDefault(holding.group(), 0)) {
+                    || holding.position() < lastSteps.getOrDefault(holding.group(), 0)
+                    || isSameStepRunning(holding)) {
                 continue; // First, because thousands may wait for their ends.
             }
             boolean urgent = isUrgent(holding, snapshot.isLeased(now));
@@ -161,14 +164,27 @@ final class Releaser {
      * Position of the last step that each group must release. Leftovers delay nothing: another
      * server may have them by now.
      */
-    private static Map<DataGroupName, Integer> lastSteps(List<Holding> due) {
+    private Map<DataGroupName, Integer> lastSteps(List<Holding> due) {
         Map<DataGroupName, Integer> last = new TreeMap<>();
         for (Holding holding : due) {
             if (holding.position() > 0 && holding.isAcquiredHere()) {
                 last.merge(holding.group(), holding.position(), Math::max);
+                // The datum of a job may be in another group by now.
+                DataGroupName present = holdings.steps(holding.name()).get(0).group();
+                last.merge(present, holding.position(), Math::max);
             }
         }
         return last;
+    }
+
+    /**
+     * A sweep has a step at two positions if a configuration has added or removed an earlier one.
+     */
+    private boolean isSameStepRunning(Holding holding) {
+        Step step = holding.resourceAgent().step();
+        return Iterables.any(
+                holdings.steps(holding.name()),
+                other -> other.isRunning() && other.resourceAgent().step() == step);
     }
 
     private ReleaseReason reason(Holding holding, boolean entitled, boolean leaving) {

@@ -217,6 +217,7 @@ final class RunResults {
         holding.failed(count, reason);
         if (last) {
             releaser.release(now, name, holding.position());
+            releaser.release(now, placed.get(), holding.position() + 1);
         } else if (holding.resourceAgent().step() == Step.SCRIPTS && spec.steps().size() > 1) {
             acquirer.requestRepair(holding); // A down would hurt the steps that go on.
         } else {

@@ -11,6 +11,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -26,8 +27,11 @@ class StepsTest {
     private final ReconcilerFixture stage = ReconcilerFixture.of("a");
 
     private static ClusterSpec config(long version, String owner, String... data) {
-        SystemSpec spec =
-                Given.spec(SystemSpec.Kind.SHARD, List.of(owner), List.of(Given.group("db", data)));
+        return config(version, owner, List.of(Given.group("db", data)));
+    }
+
+    private static ClusterSpec config(long version, String owner, List<DataGroup> groups) {
+        SystemSpec spec = Given.spec(SystemSpec.Kind.SHARD, List.of(owner), groups);
         return Given.clusterSpec(
                 version,
                 List.of(Given.server("a"), Given.server("b")),
@@ -39,7 +43,10 @@ class StepsTest {
     }
 
     private void install(long epoch, String owner, String... data) {
-        ClusterSpec config = config(epoch, owner, data);
+        install(epoch, config(epoch, owner, data));
+    }
+
+    private void install(long epoch, ClusterSpec config) {
         stage.namesSteps = true;
         stage.says("b", epoch);
         stage.installs(Given.view(epoch, config, "a", "b"), config);
@@ -201,6 +208,66 @@ class StepsTest {
 
         assertThat(runs(stage.reconcile())).containsExactly("down 1 JOB");
         assertThat(runs(stage.releases("1 JOB"))).containsExactly("down 1 SCRIPTS", "alive 2 JOB");
+    }
+
+    @Test
+    void aRenamedGroupKeepsItsJob() {
+        acquireAll();
+
+        install(2, config(2, "a", List.of(Given.group("other", "1", "2"))));
+
+        assertThat(runs(stage.reconcile())).isEmpty();
+        assertThat(stage.state("2")).isEqualTo(HoldingState.ALIVE);
+    }
+
+    @Test
+    void aGroupThatLosesItsNameWithItsFirstDatumNeverHasTwoJobs() {
+        acquireAll();
+
+        install(2, config(2, "a", List.of(Given.group("2", "2"))));
+
+        assertThat(runs(stage.reconcile())).containsExactly("down 1 JOB");
+        assertThat(runs(stage.releases("1 JOB"))).containsExactly("down 1 SCRIPTS", "alive 2 JOB");
+    }
+
+    @Test
+    void aDatumThatLeavesItsGroupWaitsForItsJob() {
+        acquireAll();
+
+        install(2, config(2, "b", List.of(Given.group("db", "2"), Given.group("web", "1"))));
+
+        assertThat(runs(stage.reconcile())).containsExactly("down 1 JOB");
+    }
+
+    @Test
+    void theJobEndsFirstWhenTheCheckOfAnotherDatumFailsForGood() {
+        acquireAll();
+        Event failed = new Event.Failed("ip", "2", Step.SCRIPTS, "why");
+        stage.reconciler.reported(stage.now(), failed);
+        stage.reconcile();
+        stage.acquires("2 SCRIPTS");
+
+        stage.reconciler.reported(stage.now(), failed);
+
+        assertThat(runs(stage.reconcile())).containsExactly("down 1 JOB");
+        assertThat(runs(stage.releases("1 JOB"))).containsExactly("down 2 SCRIPTS");
+    }
+
+    @Test
+    void aSweepAfterAChangeOfStepsRunsOneDownScriptAtATime() {
+        ClusterSpec onlyScripts =
+                Given.clusterSpec(
+                        List.of(Given.server("a")),
+                        Given.spec(
+                                SystemSpec.Kind.SHARD,
+                                List.of("a"),
+                                List.of(Given.group("db", "1"))));
+        ReconcilerFixture restarted =
+                new ReconcilerFixture("a", Rules.ALL, onlyScripts, config(2, "a", "1"));
+        restarted.namesSteps = true;
+
+        assertThat(runs(restarted.reconcile())).containsOnlyOnce("down 1 SCRIPTS");
+        assertThat(runs(restarted.releases("1 SCRIPTS"))).contains("down 1 SCRIPTS");
     }
 
     @Test
