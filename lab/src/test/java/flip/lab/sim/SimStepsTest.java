@@ -11,6 +11,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.Event;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
@@ -68,6 +69,14 @@ class SimStepsTest {
                         Mutant.of("flip.systems.catalog.SystemSpec", "position > 0 &&", "false &&"),
                         SimStepsTest::move),
                 control(
+                        "a group with other data ignores its former job",
+                        "I18",
+                        Mutant.of(
+                                "flip.systems.placement.PlanHistory",
+                                "!jobGroups.entrySet().containsAll(formerJobGroups.entrySet())",
+                                "false"),
+                        SimStepsTest::replaceData),
+                control(
                         "a last will speaks for scripts and the job",
                         "I10",
                         MutantControlsTest.WILL_COVERS_LESS,
@@ -79,9 +88,37 @@ class SimStepsTest {
         SystemSpec moved =
                 SimConfigs.withServers(
                         config.systems().get(0), ImmutableList.of(new ServerId("b")));
-        stage.cluster().offer(stage.host("a"), config.with(ImmutableList.of(moved)));
+        offer(stage, moved);
         awaitTakeover(stage);
         assertThat(steps(stage, "a")).isEmpty();
+    }
+
+    /** The group gets only a datum that b holds already, while its job on a does not stop. */
+    private static void replaceData(SimFixture stage) {
+        SimConfig config = stage.cluster().simConfig();
+        SystemSpec spec = config.systems().get(0);
+        ImmutableList<Datum> data = ImmutableList.of(SimConfigCodec.datum("z"));
+        ImmutableList<ServerId> onB = ImmutableList.of(new ServerId("b"));
+        offer(
+                stage,
+                spec.with(ImmutableList.of(spec.groups().get(0), new DataGroup("web", data, onB))));
+        awaitTakeover(stage);
+        stage.run(1_000);
+        stage.host("a")
+                .scripts()
+                .breakDown(new DatumStep(new DatumName("lock", "x"), Step.JOB), true);
+
+        offer(
+                stage,
+                spec.with(ImmutableList.of(new DataGroup("db", data, onB), Swarm.group("web"))));
+        stage.run(2_000);
+
+        assertThat(steps(stage, "a")).contains(Step.JOB);
+    }
+
+    private static void offer(SimFixture stage, SystemSpec spec) {
+        stage.cluster()
+                .offer(stage.host("a"), stage.cluster().simConfig().with(ImmutableList.of(spec)));
     }
 
     private static void isolateWithHungScript(SimFixture stage) {

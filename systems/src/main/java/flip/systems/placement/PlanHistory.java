@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,9 @@ public final class PlanHistory {
     /** Owners of each configured datum, by the epoch in which they got it. */
     private final Map<DatumName, TreeMap<Long, ImmutableList<ServerId>>> owners = new TreeMap<>();
 
+    /** Data of each group that has one job for all of them. */
+    private Map<DataGroupName, List<Datum>> jobGroups = Map.of();
+
     private long clusterId;
 
     /** Oldest epoch since which all plans are known. */
@@ -41,6 +46,12 @@ public final class PlanHistory {
             first = plan.epoch();
         }
         latest = plan.epoch();
+        Map<DataGroupName, List<Datum>> formerJobGroups = jobGroups;
+        jobGroups = jobGroups(plan);
+        if (!jobGroups.entrySet().containsAll(formerJobGroups.entrySet())) {
+            // I18: a job may still run for a datum that has left its group.
+            first = latest;
+        }
         List<DatumName> removed =
                 owners.keySet().stream().filter(name -> plan.find(name).isEmpty()).toList();
         for (DatumName name : removed) {
@@ -59,6 +70,16 @@ public final class PlanHistory {
             epochs.add(since);
         }
         ownedSince = epochs.build();
+    }
+
+    private static Map<DataGroupName, List<Datum>> jobGroups(Plan plan) {
+        Map<DataGroupName, List<Datum>> groups = new TreeMap<>();
+        for (PlacedGroup placed : plan.groups().values()) {
+            if (placed.spec().isGroupJob(placed.spec().steps().size() - 1)) {
+                groups.put(placed.name(), placed.group().data());
+            }
+        }
+        return groups;
     }
 
     /** Returns the epoch since which the datum has these owners. */
