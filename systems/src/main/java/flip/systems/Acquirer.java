@@ -66,6 +66,10 @@ final class Acquirer {
         ResourceAgent resourceAgent() {
             return datum.spec().steps().get(position);
         }
+
+        boolean isBefore(NextStep other) {
+            return resourceAgent().step().isBefore(other.resourceAgent().step());
+        }
     }
 
     Acquirer(
@@ -244,8 +248,11 @@ final class Acquirer {
             if (position == 0) {
                 return Optional.of(new NextStep(datum, 0));
             }
-            if (position < count && (next == null || position < next.position())) {
-                next = new NextStep(datum, position);
+            if (position < count) {
+                NextStep candidate = new NextStep(datum, position);
+                if (next == null || candidate.isBefore(next)) {
+                    next = candidate;
+                }
             }
         }
         return Optional.ofNullable(next);

@@ -6,6 +6,7 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Verb;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -95,6 +96,10 @@ final class Holding {
 
     ResourceAgent resourceAgent() {
         return configuredDatum().spec().steps().get(position);
+    }
+
+    Step step() {
+        return resourceAgent().step();
     }
 
     /** Returns whether this is the one job of its group. */

@@ -1,5 +1,6 @@
 package flip.systems;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -143,11 +144,11 @@ final class Releaser {
         }
 
         List<Holding> due = holdings.toBeReleased();
-        Map<DataGroupName, Integer> lastSteps =
+        Map<DataGroupName, Step> lastSteps =
                 entitled && (leaving || !all) ? lastSteps(due) : Map.of();
         for (Holding holding : due) {
             if (!holding.isDownDue(now)
-                    || holding.position() < lastSteps.getOrDefault(holding.group(), 0)
+                    || holding.step().isBefore(lastSteps.getOrDefault(holding.group(), Step.DRIVER))
                     || isSameStepRunning(holding)) {
                 continue; // First, because thousands may wait for their ends.
             }
@@ -161,17 +162,21 @@ final class Releaser {
     }
 
     /**
-     * Position of the last step that each group must release. Leftovers delay nothing: another
-     * server may have them by now.
+     * The last step that each group must release. Leftovers delay nothing: another server may have
+     * them by now. Positions would not do: after a rollback, the data of a group may have different
+     * steps.
      */
-    private Map<DataGroupName, Integer> lastSteps(List<Holding> due) {
-        Map<DataGroupName, Integer> last = new TreeMap<>();
+    private Map<DataGroupName, Step> lastSteps(List<Holding> due) {
+        if (due.stream().allMatch(it -> it.step() == due.get(0).step())) {
+            return Map.of();
+        }
+        Map<DataGroupName, Step> last = new TreeMap<>();
         for (Holding holding : due) {
-            if (holding.position() > 0 && holding.isAcquiredHere()) {
-                last.merge(holding.group(), holding.position(), Math::max);
+            if (holding.step() != Step.DRIVER && holding.isAcquiredHere()) {
+                last.merge(holding.group(), holding.step(), Comparators::max);
                 // The datum of a job may be in another group by now.
                 DataGroupName present = holdings.steps(holding.name()).get(0).group();
-                last.merge(present, holding.position(), Math::max);
+                last.merge(present, holding.step(), Comparators::max);
             }
         }
         return last;
@@ -181,10 +186,9 @@ final class Releaser {
      * A sweep has a step at two positions if a configuration has added or removed an earlier one.
      */
     private boolean isSameStepRunning(Holding holding) {
-        Step step = holding.resourceAgent().step();
+        Step step = holding.step();
         return Iterables.any(
-                holdings.steps(holding.name()),
-                other -> other.isRunning() && other.resourceAgent().step() == step);
+                holdings.steps(holding.name()), other -> other.isRunning() && other.step() == step);
     }
 
     private ReleaseReason reason(Holding holding, boolean entitled, boolean leaving) {

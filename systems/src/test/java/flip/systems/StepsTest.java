@@ -211,6 +211,32 @@ class StepsTest {
     }
 
     @Test
+    void dataWithDifferentStepsAreReleasedInReverse() {
+        acquireAll();
+        SystemSpec onlyScripts =
+                Given.spec(
+                        SystemSpec.Kind.SHARD,
+                        List.of("a"),
+                        List.of(Given.group("db", "1", "2", "3")));
+        ClusterSpec next =
+                Given.clusterSpec(
+                        2,
+                        List.of(Given.server("a"), Given.server("b")),
+                        Given.stopping(onlyScripts));
+        install(2, next);
+        // The host refuses the new settings, so only the new datum gets them.
+        stage.reconciler.reported(stage.now(), new Event.Validated(2, ImmutableSortedSet.of("ip")));
+        stage.reconcile();
+        stage.acquires("3 SCRIPTS");
+
+        install(3, "b", "1", "2", "3");
+        stage.reconcile();
+
+        assertThat(runs(stage.releases("1 JOB")))
+                .containsExactly("down 1 SCRIPTS", "down 2 SCRIPTS", "down 3 SCRIPTS");
+    }
+
+    @Test
     void aRenamedGroupKeepsItsJob() {
         acquireAll();
 

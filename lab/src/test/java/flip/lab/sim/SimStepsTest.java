@@ -49,8 +49,8 @@ class SimStepsTest {
                         "I17",
                         Mutant.of(
                                 "flip.systems.Acquirer",
-                                "position < next.position()",
-                                "position > next.position()"),
+                                "candidate.isBefore(next)",
+                                "next.isBefore(candidate)"),
                         SimStepsTest::move),
                 control(
                         "a move ends all steps side by side",

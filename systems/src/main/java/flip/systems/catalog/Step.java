@@ -12,6 +12,11 @@ public enum Step {
     /** The key {@code run}. */
     JOB;
 
+    /** Returns whether this step is acquired before the other. */
+    public boolean isBefore(Step other) {
+        return compareTo(other) < 0;
+    }
+
     /** Returns the step of the driver with this name. */
     public static Step ofDriver(String name) {
         return name.equals(ResourceAgent.JOBS) ? JOB : DRIVER;
