@@ -79,6 +79,19 @@ class AddressExpiryTest {
         }
     }
 
+    /** Nothing renews the lease here, so no refresh brings the route. */
+    @Test
+    void theRouteToAnIpv6SubnetComesBackWithTheLink() {
+        DriverSession driver = fixture.driver();
+        long unused = driver.renew("ip", Duration.ofMinutes(5));
+        host.ip("link", "set", Host.INTERFACE, "down");
+        assertThat(driver.ask("alive ip " + SIX + " " + GUARDED)).isEqualTo("ok");
+
+        host.ip("link", "set", Host.INTERFACE, "up");
+
+        await().atMost(DriverSession.TIMEOUT).until(() -> !subnetRoutes().isBlank());
+    }
+
     private String subnetRoutes() {
         return host.ip("-6", "route", "show", "fd00:90::/64");
     }

@@ -515,13 +515,15 @@ public final class Holdings implements AutoCloseable {
     /**
      * After a restart of the host's network, routes are gone, and an address may have taken the
      * subnet from the host's own. The link of a virtual MAC may be down, or udev may have
-     * overwritten its {@code rp_filter}.
+     * overwritten its {@code rp_filter}. When a link comes up, the kernel restores the route to an
+     * IPv6 subnet only for an address without a lifetime.
      */
     private static boolean dependsOnHostNetwork(VirtualAddress address) {
         AddressSpec spec = address.spec();
         return address.mac().isPresent()
                 || (spec.address() instanceof Inet4Address
-                        && (spec.prefix() < 32 || address.hasRoutes()));
+                        ? spec.prefix() < 32 || address.hasRoutes()
+                        : spec.prefix() < 128 && spec.options().kernelLease());
     }
 
     private void repair(List<VirtualAddress> fragile) {
