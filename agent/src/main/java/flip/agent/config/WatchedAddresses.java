@@ -59,7 +59,12 @@ public final class WatchedAddresses {
             InetAddress address,
             boolean ours,
             boolean routed,
-            Optional<VirtualMac> mac) {}
+            Optional<VirtualMac> mac) {
+        /** Returns the name of the link of its virtual MAC. */
+        public Optional<String> macLink() {
+            return mac.map(VirtualMac::linkName);
+        }
+    }
 
     /**
      * All such addresses that the tools of flip hold. A script of the user's own may make the

@@ -1,6 +1,6 @@
 package flip.agent.cli.doctor;
 
-import static com.google.common.collect.ImmutableSetMultimap.toImmutableSetMultimap;
+import static com.google.common.collect.ImmutableSetMultimap.flatteningToImmutableSetMultimap;
 
 import com.google.common.collect.ImmutableSetMultimap;
 import flip.agent.config.WatchedAddresses.Watched;
@@ -11,6 +11,7 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds moving addresses on other interfaces than the configured ones. flip never removes them
@@ -22,9 +23,7 @@ final class OtherInterfacesCheck {
 
     /** One warning for each such interface. */
     static List<Finding> findings(Set<Watched> configured) throws SocketException {
-        ImmutableSetMultimap<InetAddress, String> places =
-                configured.stream()
-                        .collect(toImmutableSetMultimap(Watched::address, Watched::place));
+        ImmutableSetMultimap<InetAddress, String> places = places(configured);
         List<Finding> findings = new ArrayList<>();
         for (NetworkInterface card : NetworkInterface.networkInterfaces().toList()) {
             card.inetAddresses()
@@ -37,6 +36,18 @@ final class OtherInterfacesCheck {
                     .ifPresent(address -> findings.add(warning(address, card)));
         }
         return findings;
+    }
+
+    /** The interfaces from which flip removes each address. */
+    static ImmutableSetMultimap<InetAddress, String> places(Set<Watched> configured) {
+        return configured.stream()
+                .collect(
+                        flatteningToImmutableSetMultimap(
+                                Watched::address, OtherInterfacesCheck::placesOf));
+    }
+
+    private static Stream<String> placesOf(Watched address) {
+        return Stream.concat(Stream.of(address.place()), address.macLink().stream());
     }
 
     private static boolean isName(String place, NetworkInterface card) {
