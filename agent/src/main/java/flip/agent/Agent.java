@@ -393,8 +393,11 @@ final class Agent {
 
     /** Ends the process at once, after the last lines of the log. */
     private static void halt(int code) {
-        Logging.stop();
-        Runtime.getRuntime().halt(code);
+        try {
+            Logging.stop();
+        } finally { // No class can be loaded from a jar that was overwritten.
+            Runtime.getRuntime().halt(code);
+        }
     }
 
     private Thread thread(Runnable task) {

@@ -64,6 +64,8 @@ final class FatalErrorHandler implements Consumer<Throwable> {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (LinkageError e) {
+            Threads.haltForMissingCode(e);
         } finally {
             halt.run();
         }

@@ -34,6 +34,9 @@ public final class Threads {
     static final ScheduledExecutorService TIMER =
             Executors.newSingleThreadScheduledExecutor(FACTORY);
 
+    /** Of sysexits.h. */
+    private static final int EX_SOFTWARE = 70;
+
     private Threads() {}
 
     /** Returns a thread that is not started yet. */
@@ -56,9 +59,25 @@ public final class Threads {
     }
 
     private static void logFailure(Thread thread, Throwable failure) {
-        // Not a field: most commands never log, and should not wait for the log to start.
-        LoggerFactory.getLogger(Threads.class)
-                .error("thread {} has failed", thread.getName(), failure);
+        try {
+            // Not a field: most commands never log, and should not wait for the log to start.
+            LoggerFactory.getLogger(Threads.class)
+                    .error("thread {} has failed", thread.getName(), failure);
+        } catch (LinkageError e) {
+            haltForMissingCode(e);
+        }
+    }
+
+    /**
+     * Ends a process that cannot even load the code of its log. The service manager starts another.
+     */
+    public static void haltForMissingCode(LinkageError cause) {
+        try {
+            System.err.println(
+                    "flip: cannot load its code, and ends. Was the jar overwritten? " + cause);
+        } finally {
+            Runtime.getRuntime().halt(EX_SOFTWARE);
+        }
     }
 
     /** Runs a short task after a pause. */
