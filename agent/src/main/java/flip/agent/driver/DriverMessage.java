@@ -90,7 +90,8 @@ public sealed interface DriverMessage {
     /** Line that is in no protocol. */
     record Unknown(String line) implements DriverMessage {}
 
-    int MAX_SHOWN_LENGTH = 200;
+    /** Has room for a cause with a path, and for the remedy after it. */
+    int MAX_SHOWN_LENGTH = 500;
 
     /** Pattern of a list of contacts. */
     String CONTACTS = "[0-9a-f:., ]{1," + Message.Contacts.MAX_BYTES + "}";

@@ -38,7 +38,7 @@ class DriverMessageTest {
     @Test
     void loggedTextIsShortAndPrintable() {
         assertThat(DriverMessage.shown("a\nb" + "x".repeat(1 << 20)))
-                .hasSize(200)
+                .hasSize(500)
                 .startsWith("a\uFFFDbx");
     }
 }
