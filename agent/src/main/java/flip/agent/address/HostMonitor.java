@@ -11,6 +11,7 @@ import flip.agent.config.ResourceAgentReader;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
 import flip.agent.os.Interfaces;
+import flip.agent.os.NetworkCapability;
 import flip.agent.os.Threads;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
@@ -84,6 +85,7 @@ public final class HostMonitor implements AutoCloseable {
     private final ScheduledExecutorService executor = Threads.scheduler("flip-look");
     private final ScheduledExecutorService toolExecutor = Threads.scheduler("flip-tools");
     private final DriverRegistry drivers;
+    private final List<NetworkCapability> missingCapabilities = NetworkCapability.missing();
     private Future<?> next = CompletableFuture.completedFuture(null);
 
     /** Whether a failure or a change has asked for the next look. */
@@ -124,7 +126,7 @@ public final class HostMonitor implements AutoCloseable {
     /** Findings of the last look, by system. */
     private ImmutableMap<String, Event.Checked> lacking;
 
-    /** Systems that had no kernel lease at the last look, although they should have one. */
+    /** Systems that lacked a kernel lease or a privilege at the last look. */
     private ImmutableSet<String> unprotected = ImmutableSet.of();
 
     private volatile ImmutableSet<DatumName> outdated = ImmutableSet.of();
@@ -294,7 +296,13 @@ public final class HostMonitor implements AutoCloseable {
             LocalNetwork network = readNetwork(spec);
             interfaces = network.interfaces();
             connected = connected(interfaces);
-            problems = network.problems(outdated);
+            MissingPrivileges privileges =
+                    new MissingPrivileges(missingCapabilities, network.systems());
+            problems =
+                    ImmutableList.<Problem>builder()
+                            .addAll(privileges.problems())
+                            .addAll(network.problems(outdated))
+                            .build();
             lookAtTools();
             Map<String, String> missing = network.missing();
             // A wrong setting reaches the servers less evenly than the failure of a switch.
@@ -308,6 +316,7 @@ public final class HostMonitor implements AutoCloseable {
             missing.putAll(missingDrivers(clusterSpec, self, drivers.reports()));
             lacking = lacking(missing);
             Map<String, Event.Checked> findings = missingKernelLeases(spec);
+            findings.putAll(privileges.findings(unprotected));
             unprotected = ImmutableSet.copyOf(findings.keySet());
             findings.putAll(lostRoutes(network));
             findings.putAll(lacking);

@@ -133,7 +133,7 @@ final class LocalNetwork {
 
     /** Interfaces from which a release removes the address. */
     private Stream<String> places(Watched each) {
-        return Stream.concat(Stream.of(main(each)), each.mac().map(it -> it.linkName()).stream());
+        return Stream.concat(Stream.of(main(each)), each.macLink().stream());
     }
 
     /** Whether the address brings routes, or a subnet on the link of its virtual MAC. */
@@ -199,6 +199,14 @@ final class LocalNetwork {
                                 .filter(it -> !isIpv4(it) && it.isLinkLocalAddress())
                                 .limit(1))
                 .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Systems whose addresses this server may get. */
+    ImmutableSet<String> systems() {
+        return configured.stream()
+                .filter(Watched::ours)
+                .map(it -> it.name().system())
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     /** Interfaces whose carrier matters. */

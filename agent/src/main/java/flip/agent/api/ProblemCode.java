@@ -103,6 +103,9 @@ public enum ProblemCode {
             Severity.ERROR,
             "Repair the cause, which is in the log. flip starts the driver again by itself."),
     KERNEL_LEASE_MISSING(Severity.ERROR, "Run `flip doctor`, which says what this host lacks."),
+    PRIVILEGE_MISSING(
+            Severity.ERROR,
+            "Give the agent CAP_NET_ADMIN and CAP_NET_RAW in its unit or container, and restart it."),
     PROGRAM_MISSING(Severity.ERROR, "Install the program, or correct its permissions."),
     PROGRAM_UNLISTED(
             Severity.WARNING,

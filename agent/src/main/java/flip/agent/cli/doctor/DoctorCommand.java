@@ -110,6 +110,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             : Finding.warn("configuration", warning.line(), "correct the file"));
         }
         Optional<StatusReport> agent = agent(settings, findings);
+        agent.ifPresent(report -> findings.addAll(HelperCheck.ofAgent(report.problems())));
         agent.ifPresent(report -> findings.addAll(monitoring(report)));
         findings.addAll(UsersCheck.ofFile(server.config(), settings));
         agent.ifPresent(report -> findings.addAll(UsersCheck.ofAgent(report)));

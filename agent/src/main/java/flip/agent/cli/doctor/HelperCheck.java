@@ -1,15 +1,20 @@
 package flip.agent.cli.doctor;
 
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import java.io.IOException;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks that the helper can work on this host: native library, kernel, raw sockets. */
 final class HelperCheck {
     private static final String NAME = "helper";
+    private static final String LEASE_REMEDY =
+            "restart the agent with CAP_NET_ADMIN and with nft on its PATH; its log has the cause";
     private static final Pattern RELEASE = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
 
     private HelperCheck() {}
@@ -34,6 +39,24 @@ final class HelperCheck {
                     : problem(
                             needed, sentence.substring(0, remedy), sentence.substring(remedy + 2));
         }
+    }
+
+    /** Reports what the running agent lacks. It may have fewer privileges than this command. */
+    static List<Finding> ofAgent(List<Problem> problems) {
+        return problems.stream()
+                .filter(
+                        it ->
+                                it.code() == ProblemCode.PRIVILEGE_MISSING
+                                        || it.code() == ProblemCode.KERNEL_LEASE_MISSING)
+                .map(
+                        it ->
+                                Finding.fail(
+                                        "agent",
+                                        it.message(),
+                                        it.code() == ProblemCode.PRIVILEGE_MISSING
+                                                ? it.remedy()
+                                                : LEASE_REMEDY))
+                .toList();
     }
 
     static Finding forAddresses(Kernel kernel, String release, boolean needed) {

@@ -2,12 +2,15 @@ package flip.agent.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.cli.doctor.Finding.Level;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.ForwardingKernel;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HelperCheckTest {
@@ -21,6 +24,20 @@ class HelperCheckTest {
                 return super.socket(AF_INET, type, protocol);
             }
         };
+    }
+
+    @Test
+    void whatOnlyTheAgentLacksFailsWithARemedy() {
+        List<Finding> findings =
+                HelperCheck.ofAgent(
+                        List.of(
+                                Problem.of(ProblemCode.PRIVILEGE_MISSING, "no privilege"),
+                                Problem.of(ProblemCode.NO_CARRIER, "no carrier"),
+                                Problem.of(ProblemCode.KERNEL_LEASE_MISSING, "no lease")));
+
+        assertThat(findings).extracting(Finding::found).containsExactly("no privilege", "no lease");
+        assertThat(findings)
+                .allMatch(it -> it.level() == Level.FAIL && it.remedy().contains("CAP_NET_ADMIN"));
     }
 
     @Test
