@@ -51,7 +51,7 @@ class LibraryUseTest {
     void onlyOneClassReadsTheProcessesOfOtherUsers() {
         noClasses()
                 .that()
-                .doNotHaveSimpleName("HostProcesses")
+                .doNotHaveSimpleName("ProcFs")
                 .should()
                 .callMethodWhere(
                         target(nameMatching("children|descendants|allProcesses"))
