@@ -5,7 +5,9 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
+import flip.systems.ReleaseReason;
 import flip.systems.Run;
+import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
@@ -27,6 +29,9 @@ final class FitComesFirst implements Invariant {
 
     @Override
     public void running(ServerId server, Run run, NodeStatus status) {
+        if (ReleaseReason.CLEANUP.word().equals(run.environment().get(ScriptEnvironment.REASON))) {
+            return; // A start sweep may run before any plan is in force.
+        }
         long version = status.view().configVersion().version();
         NodeStatus.SystemStatus system = status.systems().get(run.system());
         if (system == null
