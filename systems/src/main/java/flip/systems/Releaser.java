@@ -1,6 +1,7 @@
 package flip.systems;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -145,7 +146,7 @@ final class Releaser {
 
         List<Holding> due = holdings.toBeReleased();
         Map<DataGroupName, Step> lastSteps =
-                entitled && (leaving || !all) ? lastSteps(due) : Map.of();
+                entitled && (leaving || !all) ? lastSteps(due) : ImmutableMap.of();
         for (Holding holding : due) {
             if (!holding.isDownDue(now)
                     || holding.step().isBefore(lastSteps.getOrDefault(holding.group(), Step.DRIVER))
@@ -168,7 +169,7 @@ final class Releaser {
      */
     private Map<DataGroupName, Step> lastSteps(List<Holding> due) {
         if (due.stream().allMatch(it -> it.step() == due.get(0).step())) {
-            return Map.of();
+            return ImmutableMap.of();
         }
         Map<DataGroupName, Step> last = new TreeMap<>();
         for (Holding holding : due) {

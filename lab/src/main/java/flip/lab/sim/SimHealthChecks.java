@@ -13,7 +13,7 @@ import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class SimHealthChecks {
     private final Map<String, Integer> failures = new TreeMap<>();
 
     /** Whether a check fails outside the faults, too. So a calm cluster has standbys and ties. */
-    private final Map<Target, Boolean> lasting = new HashMap<>();
+    private final Map<Target, Boolean> lasting = new LinkedHashMap<>();
 
     /** Grows with each plan and each end of the process, so that earlier timers do nothing. */
     private int era;

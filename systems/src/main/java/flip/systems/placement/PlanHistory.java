@@ -1,6 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
@@ -26,7 +27,7 @@ public final class PlanHistory {
     private final Map<DatumName, TreeMap<Long, ImmutableList<ServerId>>> owners = new TreeMap<>();
 
     /** Data of each group that has one job for all of them. */
-    private Map<DataGroupName, List<Datum>> jobGroups = Map.of();
+    private Map<DataGroupName, List<Datum>> jobGroups = ImmutableMap.of();
 
     private long clusterId;
 
