@@ -10,6 +10,7 @@ import flip.agent.api.ProblemCode;
 import flip.agent.config.ResourceAgentReader;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
+import flip.agent.os.Account;
 import flip.agent.os.Interfaces;
 import flip.agent.os.NetworkCapability;
 import flip.agent.os.Threads;
@@ -18,12 +19,14 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.RunAs;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.net.InetAddress;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,6 +117,9 @@ public final class HostMonitor implements AutoCloseable {
 
     /** Those of them that had no route at the last look. */
     private Set<DatumName> unroutable = Set.of();
+
+    /** Users that were found. A lookup may wait for a directory server, so it is not repeated. */
+    private final Set<RunAs> usableUsers = new HashSet<>();
 
     /** Revision of the last look. */
     private long scannedRevision;
@@ -227,11 +233,24 @@ public final class HostMonitor implements AutoCloseable {
 
     private LocalNetwork readNetwork(ClusterSpec spec) throws SocketException {
         LocalNetwork network = LocalNetwork.read(spec, self, own);
+        Set<String> unusable = new TreeSet<>(network.missing().keySet());
+        for (SystemSpec system : spec.systems().values()) {
+            if (system.servers().contains(self)
+                    && !system.supervision().user().map(this::isUsable).orElse(true)) {
+                unusable.add(system.name());
+            }
+        }
         validationListener.accept(
                 new Event.Validated(
-                        spec.configuration().version(),
-                        ImmutableSortedSet.copyOf(network.missing().keySet())));
+                        spec.configuration().version(), ImmutableSortedSet.copyOf(unusable)));
         return network;
+    }
+
+    private boolean isUsable(RunAs user) {
+        if (!usableUsers.contains(user) && Account.launchError(user).isEmpty()) {
+            usableUsers.add(user);
+        }
+        return usableUsers.contains(user);
     }
 
     /** Sets the data that are held with former settings. */

@@ -105,9 +105,7 @@ final class StatusTable {
                     + textColors.bad("critical, the agent has stalled; all below is out of date");
         }
         String verdict =
-                Ascii.toLowerCase(report.health().name())
-                        + outages(report.outages())
-                        + missingQuorum(report);
+                Ascii.toLowerCase(report.health().name()) + outages(report) + missingQuorum(report);
         int servers = report.servers().size();
         // No server probes itself.
         long reached =
@@ -141,7 +139,8 @@ final class StatusTable {
     }
 
     /** Names the first data, as a part of the first line. An alert often shows no other line. */
-    private static String outages(List<OutageReport> all) {
+    private static String outages(StatusReport report) {
+        List<OutageReport> all = report.outages();
         if (all.isEmpty()) {
             return "";
         }
@@ -156,6 +155,11 @@ final class StatusTable {
                         ? String.join(", ", data) + " and more"
                         : String.join(" and ", data);
         String verb = all.size() == 1 ? "is" : "are";
+        if (report.problems().stream()
+                .map(it -> it.fields())
+                .anyMatch(it -> it.containsKey("partial") && data.contains(it.get("datum")))) {
+            return ", %s %s not fully held".formatted(subject, verb);
+        }
         return ", %s %s on no server"
                 .formatted(
                         subject, named.stream().allMatch(OutageReport::certain) ? verb : "may be");

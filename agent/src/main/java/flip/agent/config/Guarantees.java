@@ -160,6 +160,11 @@ public record Guarantees(ImmutableList<String> sentences) {
     private static List<String> laterSteps(SystemSpec spec, Timing timing) {
         List<String> lines = new ArrayList<>();
         boolean stops = spec.policy() == SystemSpec.NoQuorumPolicy.STOP;
+        if (spec.steps().size() > 1 && spec.groups().size() > 1) {
+            lines.add(
+                    "Each group, and each datum outside a group, gets its own scripts and job, so several servers run them at once."
+                            + " \"type\": \"singleton\" keeps all data together.");
+        }
         if (spec.isLaterStep(Step.SCRIPTS)) {
             lines.add(
                     "Scripts: each run may take "

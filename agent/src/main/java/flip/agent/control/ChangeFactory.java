@@ -35,6 +35,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.RollingDrain;
 import java.time.Duration;
@@ -183,9 +184,13 @@ final class ChangeFactory {
     }
 
     private PlannedChange data(String named, List<String> data, boolean adds) {
-        String system = Selection.system(agreed.clusterSpec(), named).name();
+        SystemSpec spec = Selection.system(agreed.clusterSpec(), named);
+        String system = spec.name();
         if (data.isEmpty()) {
             throw new BadRequestException(DATA, "data must name at least one datum");
+        }
+        if (adds) {
+            refuseSecondGroup(spec, data);
         }
         String what = ConfigDifferences.sentence(data) + (data.size() == 1 ? " is " : " are ");
         String undo =
@@ -200,6 +205,23 @@ final class ChangeFactory {
                         what + "removed from " + system,
                         host.undoByFile(agreed.revision()),
                         "");
+    }
+
+    /** Steps that were written for one owner, such as a promotion, must not get two by surprise. */
+    private static void refuseSecondGroup(SystemSpec spec, List<String> data) {
+        int groups = spec.groups().size();
+        long added = data.stream().filter(it -> spec.groupOf(it).isEmpty()).count();
+        if (spec.kind() == SystemSpec.Kind.SHARD
+                && spec.steps().size() > 1
+                && groups <= 1
+                && groups + added > 1) {
+            throw new IllegalArgumentException(
+                    "system "
+                            + spec.name()
+                            + " would run its scripts or job on two servers at once."
+                            + " To keep its data together, give it \"type\": \"singleton\", or put them into one \"group\"."
+                            + " To spread them, list them in \"data\". Edit the file, and run `flip apply`");
+        }
     }
 
     private ConfigEdit edit() {

@@ -256,6 +256,7 @@ public final class CommandExecutor {
                             : change.summary();
             String advice = proposes ? advice(change, next) : "";
             List<String> warnings = new ArrayList<>(Redundancy.losses(agreed.clusterSpec(), next));
+            warnings.addAll(MoveText.restartWarnings(moves, agreed.clusterSpec(), next));
             warnings.addAll(MoveText.followerWarnings(moves, agreed.clusterSpec(), next));
             CommandResponse answer =
                     new CommandResponse(

@@ -9,6 +9,7 @@ import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
+import flip.agent.os.Account;
 import flip.agent.os.Interfaces;
 import flip.agent.os.IpAddress;
 import flip.agent.os.ShellQuoting;
@@ -20,7 +21,9 @@ import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.RunAs;
 import flip.systems.catalog.SystemSpec;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,7 +77,11 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
                             + self()
                             + ": first list it in \"programs\" on every server, and restart the agents");
         }
-        Set<String> missing = Sets.difference(missingPrograms(next), missingPrograms(before));
+        Set<String> missing =
+                new LinkedHashSet<>(
+                        Sets.difference(missingPrograms(next), missingPrograms(before)));
+        Sets.difference(users(next), users(before))
+                .forEach(user -> Account.launchError(user).ifPresent(missing::add));
         return Optional.of(
                         "is refused by "
                                 + self()
@@ -115,6 +122,17 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
                                         ? Stream.of(nothing.reason())
                                         : Stream.empty())
                 .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private ImmutableSet<RunAs> users(ClusterSpec of) {
+        ImmutableSet.Builder<RunAs> users = ImmutableSet.builder();
+        for (SystemSpec spec : of.systems().values()) {
+            if (spec.servers().contains(self())) {
+                spec.supervision().user().ifPresent(users::add);
+                spec.supervision().health().forEach(check -> check.user().ifPresent(users::add));
+            }
+        }
+        return users.build();
     }
 
     private static Stream<Program> programsOf(SystemSpec spec) {

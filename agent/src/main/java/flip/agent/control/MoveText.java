@@ -6,11 +6,13 @@ import flip.agent.api.Resource;
 import flip.agent.config.ConfigDifferences;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +96,57 @@ final class MoveText {
             }
         }
         return warnings;
+    }
+
+    /**
+     * Warns of the data with several steps that stay on their server, but are interrupted there.
+     */
+    static List<String> restartWarnings(List<Move> moves, ClusterSpec before, ClusterSpec next) {
+        Map<DatumName, ConfiguredDatum> staying = configuredData(before);
+        moves.stream()
+                .filter(it -> Collections.disjoint(it.from(), it.to()))
+                .forEach(it -> staying.remove(it.datum()));
+        List<String> reacquired = new ArrayList<>();
+        List<String> restarted = new ArrayList<>();
+        for (ConfiguredDatum datum : configuredData(next).values()) {
+            ConfiguredDatum former = staying.get(datum.name());
+            if (former == null
+                    || (former.spec().steps().size() == 1 && datum.spec().steps().size() == 1)) {
+                continue;
+            }
+            if (!former.worksLike(datum)) {
+                reacquired.add(datum.name().toString());
+            } else if (!former.runsLike(datum)) {
+                restarted.add(datum.name().toString());
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        if (!reacquired.isEmpty()) {
+            warnings.add(
+                    "all steps of " + firstOf(reacquired) + " are released and acquired again");
+        }
+        if (!restarted.isEmpty()) {
+            warnings.add("the job of " + firstOf(restarted) + " restarts");
+        }
+        return warnings;
+    }
+
+    private static Map<DatumName, ConfiguredDatum> configuredData(ClusterSpec document) {
+        Map<DatumName, ConfiguredDatum> data = new TreeMap<>();
+        for (SystemSpec spec : document.systems().values()) {
+            spec.groups().stream()
+                    .flatMap(group -> group.data().stream())
+                    .map(it -> new ConfiguredDatum(document.configuration().text(), spec, it))
+                    .forEach(it -> data.put(it.name(), it));
+        }
+        return data;
+    }
+
+    private static String firstOf(List<String> names) {
+        int omitted = names.size() - MAX_NAMED;
+        return omitted > 0
+                ? String.join(", ", names.subList(0, MAX_NAMED)) + " and " + omitted + " more"
+                : String.join(", ", names);
     }
 
     private static String plural(List<Move> moves, ClusterSpec document) {

@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Streams;
 import flip.agent.api.ConfigReport;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
@@ -19,11 +20,13 @@ import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.NodeStatus.GroupStatus;
+import flip.systems.NodeStatus.HoldingState;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Primaries;
@@ -257,16 +260,12 @@ final class ProblemFinder {
             if (isOutage || (!group.holders().contains(owner) && isLacking(owner))) {
                 Cause cause = cause(name, group, owner);
                 String verb = group.outage() == Outage.CERTAIN ? "is" : "may be";
+                String where = isOutage ? verb + " on no server: " : "is not on " + owner + ": ";
+                ProblemCode code = isOutage ? ProblemCode.OUTAGE : ProblemCode.NOT_HELD;
                 Problem problem =
-                        isOutage
-                                ? problem(
-                                        ProblemCode.OUTAGE,
-                                        name,
-                                        verb + " on no server: " + cause.text())
-                                : problem(
-                                        ProblemCode.NOT_HELD,
-                                        name,
-                                        "is not on " + owner + ": " + cause.text());
+                        cause.partial()
+                                ? problem(code, name, cause.text()).with("partial", "true")
+                                : problem(code, name, where + cause.text());
                 add(
                         problem.with("server", owner)
                                 .with("cause", cause.label())
@@ -336,8 +335,16 @@ final class ProblemFinder {
                         && server.problems().contains(Header.Problem.DATA_MISSING));
     }
 
-    /** Why an owner lacks a datum. */
-    private record Cause(String label, String text, String remedy) {}
+    /**
+     * Why an owner lacks a datum.
+     *
+     * @param partial whether some steps may be held. Then the text says itself where the datum is
+     */
+    private record Cause(String label, String text, String remedy, boolean partial) {
+        Cause(String label, String text, String remedy) {
+            this(label, text, remedy, false);
+        }
+    }
 
     private Cause cause(DatumName name, GroupStatus group, ServerId owner) {
         ServerStatus server = status.servers().get(owner);
@@ -356,6 +363,18 @@ final class ProblemFinder {
         if (isPaused()) {
             return new Cause("paused", "flip is paused", "Run `flip resume`.");
         }
+        if (!group.releasing().isEmpty()
+                && withSteps(name.system()).filter(it -> it.has(Step.SCRIPTS)).isPresent()) {
+            ServerId stuck = group.releasing().get(0);
+            return new Cause(
+                    "release",
+                    "waits to leave %s for %s: `down` fails on %1$s, or a step is slow to end"
+                            .formatted(stuck, owner),
+                    ("`flip status` on %s shows which. Make `down` exit 0 there. Or make sure that the service has stopped,"
+                                    + " and `kill -9` that agent: the move goes on, after the fence if there is one.")
+                            .formatted(stuck),
+                    true);
+        }
         Optional<ServerId> former =
                 Stream.concat(group.releasing().stream(), group.blockedBy().stream()).findFirst();
         if (former.isPresent()) {
@@ -370,12 +389,12 @@ final class ProblemFinder {
                     "the fence of a lost server has not succeeded",
                     "Look for the output of `fence` in the logs.");
         }
-        if (agent.systems().stream()
-                .anyMatch(it -> it.name().equals(name.system()) && it.steps().size() > 1)) {
+        if (withSteps(name.system()).isPresent()) {
             return new Cause(
                     "acquire",
-                    "not all its steps have succeeded on " + owner,
-                    "`flip status` on " + owner + " shows each step.");
+                    missingStep(name, group, owner),
+                    "`flip status` on " + owner + " shows each step.",
+                    true);
         }
         return new Cause(
                 "acquire",
@@ -383,16 +402,61 @@ final class ProblemFinder {
                 "If this lasts, read the log of " + owner + ".");
     }
 
+    /** Finds a system, if it has several steps. */
+    private Optional<SystemSpec> withSteps(String system) {
+        return agent.systems().stream()
+                .filter(it -> it.name().equals(system) && it.steps().size() > 1)
+                .findFirst();
+    }
+
+    /** Only the owner knows which step it lacks. */
+    private String missingStep(DatumName name, GroupStatus group, ServerId owner) {
+        DatumStatus here = Objects.requireNonNull(group.data().get(name.datum()));
+        if (owner.equals(self) && here.steps().values().asList().indexOf(HoldingState.ALIVE) == 0) {
+            return "is on %s, but its %s %s"
+                    .formatted(
+                            owner,
+                            pendingStep(here),
+                            here.failures() > 0 ? "fails" : "is not ready");
+        }
+        return "is not fully held by " + owner + ": a step is slow, or fails";
+    }
+
+    /**
+     * Names the step that the others wait for: the last to release, or else the first to acquire.
+     */
+    private static String pendingStep(DatumStatus here) {
+        Stream<Step> releasing =
+                here.steps().descendingKeySet().stream()
+                        .filter(it -> here.steps().get(it) == HoldingState.RELEASING);
+        Stream<Step> missing =
+                here.steps().keySet().stream()
+                        .filter(it -> here.steps().get(it) != HoldingState.ALIVE);
+        Stream<Step> failed =
+                here.steps().keySet().stream()
+                        .filter(it -> here.steps().get(it) == HoldingState.FAILED);
+        return switch (Streams.concat(releasing, failed, missing)
+                .findFirst()
+                .orElse(Step.SCRIPTS)) {
+            case DRIVER -> "driver";
+            case SCRIPTS -> "script";
+            case JOB -> "job";
+        };
+    }
+
     private void addFailure(DatumName name, DatumStatus here) {
         if (here.failures() > 0) {
+            String step = pendingStep(here);
             String message =
-                    "the script of %s failed here %d %s%s"
+                    "the %s of %s failed here %d %s%s"
                             .formatted(
+                                    step,
                                     describe(name),
                                     here.failures(),
                                     here.failures() == 1 ? "time" : "times",
                                     here.lastFailure().map(why -> ": " + why).orElse(""));
-            addHere(Problem.of(ProblemCode.SCRIPT_FAILED, message).withDatum(name));
+            Problem problem = Problem.of(ProblemCode.SCRIPT_FAILED, message).withDatum(name);
+            addHere(problem.withRemedy(problem.remedy().replace("script", step)));
         } else if (here.outdated()) {
             String why =
                     here.lastFailure().map(it -> ", because the new ones failed: " + it).orElse("");
@@ -439,12 +503,18 @@ final class ProblemFinder {
     }
 
     private void addExclusion(Exclusion exclusion) {
-        Set<String> data =
+        Optional<GroupStatus> group =
                 Optional.ofNullable(status.systems().get(exclusion.system()))
-                        .map(system -> system.groups().get(exclusion.group()))
-                        .<Set<String>>map(group -> group.data().keySet())
-                        .orElse(Set.of(exclusion.group()));
-        String predicate = "is not given to " + exclusion.server() + ", because it failed there";
+                        .map(system -> system.groups().get(exclusion.group()));
+        Set<String> data =
+                group.<Set<String>>map(it -> it.data().keySet()).orElse(Set.of(exclusion.group()));
+        boolean stays =
+                withSteps(exclusion.system()).isPresent()
+                        && group.filter(it -> it.owners().contains(exclusion.server())).isPresent();
+        String predicate =
+                stays
+                        ? "failed on " + exclusion.server() + ", but no other server can take it"
+                        : "is not given to " + exclusion.server() + ", because it failed there";
         for (String datum : data) {
             add(
                     problem(

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A configured user, as this host knows it.
@@ -63,6 +64,16 @@ public record Account(String name, int uid, int gid, String home) {
             requirePrivileges(user, ProcFs.ownStatus("Uid"), ProcFs.ownStatus("CapEff"));
         }
         return account;
+    }
+
+    /** Returns the error of {@link #forLaunch}; empty if there is none. */
+    public static Optional<String> launchError(RunAs user) {
+        try {
+            forLaunch(user);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Tells whether this process has that user and group. */

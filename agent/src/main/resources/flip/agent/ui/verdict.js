@@ -25,12 +25,13 @@ export function Verdict() {
   `;
 }
 
-function summary({ epoch, quorum, failures_tolerated }, { data, isPaused }) {
+function summary({ epoch, quorum, failures_tolerated, problems }, { data, isPaused }) {
   if (epoch === 0) return "No cluster yet";
   if (quorum.have < quorum.need) return "No quorum";
   const lost = byResource(data.filter((datum) => datum.outage?.certain));
   if (lost.length > 0) {
-    return `${lost.map(([resource, some]) => count(some.length, resource)).join(" and ")} on no server`;
+    const state = problems.some(({ fields }) => fields.partial) ? "not fully held" : "on no server";
+    return `${lost.map(([resource, some]) => count(some.length, resource)).join(" and ")} ${state}`;
   }
   if (isPaused) return "Paused: nothing fails over";
   return `Tolerates ${failures_tolerated > 0 ? count(failures_tolerated, "more failure") : "no more failures"}`;

@@ -203,4 +203,24 @@ class HostMonitorTest {
             await().until(() -> found.contains(List.<Fitness>of()));
         }
     }
+
+    @Test
+    void settingsWithAnUnknownUserAreUnusable() {
+        String scripts = "\"alive\": \"up\", \"down\": \"down\"";
+
+        assertThat(validate(scripts).unusable()).isEmpty();
+        assertThat(validate(scripts + ", \"user\": \"flip-unknown\"").unusable())
+                .containsExactly("ip");
+    }
+
+    private Event.Validated validate(String toolKeys) {
+        ClusterSpec spec = catalogWith(toolKeys, "10.0.0.2", "\"1\"");
+        CompletableFuture<Event> event = new CompletableFuture<>();
+        try (HostMonitor monitor = monitor(spec, new CompletableFuture<>())) {
+            monitor.setValidationListener(event::complete);
+            monitor.use(spec);
+            assertThat(event).succeedsWithin(Duration.ofSeconds(30));
+            return (Event.Validated) event.join();
+        }
+    }
 }

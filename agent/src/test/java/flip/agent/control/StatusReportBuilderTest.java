@@ -31,6 +31,7 @@ import flip.systems.NodeStatus.ServerStatus;
 import flip.systems.NodeStatus.SystemStatus;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,7 @@ class StatusReportBuilderTest {
     private boolean leased = true;
     private String otherState = "up";
     private List<Constraint> orders = List.of();
+    private List<SystemSpec> systems = List.of();
     private boolean suspected;
     private NodeStatus.Outage outage = NodeStatus.Outage.NONE;
     private boolean inOtherCluster;
@@ -123,7 +125,7 @@ class StatusReportBuilderTest {
                         Instant.EPOCH,
                         status.configurationVersion(),
                         orders,
-                        List.of(),
+                        systems,
                         ElectionReport.NONE));
     }
 
@@ -497,5 +499,45 @@ class StatusReportBuilderTest {
         assertThat(report().problems())
                 .extracting(Problem::message)
                 .containsExactly("waiting: no answer yet from flip1");
+    }
+
+    private void failStep(HoldingState earlier, HoldingState job) {
+        systems = StepsCommandsTest.WITH_STEPS.systems().values().asList();
+        outage = NodeStatus.Outage.CERTAIN;
+        here =
+                new DatumStatus(
+                        earlier == HoldingState.ALIVE ? HoldingState.ACQUIRING : earlier,
+                        2,
+                        Optional.of("exit code 3"),
+                        false,
+                        ImmutableSortedMap.of(
+                                Step.DRIVER, earlier, Step.SCRIPTS, earlier, Step.JOB, job));
+    }
+
+    @Test
+    void aDatumWhoseJobFailsIsStillOnItsServer() {
+        failStep(HoldingState.ALIVE, HoldingState.FAILED);
+        exclusions = ImmutableSortedSet.of(new Exclusion(SELF, "ip", "group"));
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly(
+                        "ip/10.0.0.1 is on flip, but its job fails",
+                        "the job of ip/10.0.0.1 failed here 2 times: exit code 3",
+                        "ip/10.0.0.1 failed on flip, but no other server can take it");
+    }
+
+    @Test
+    void aMoveThatWaitsForDownNamesTheWaysOut() {
+        failStep(HoldingState.RELEASING, HoldingState.DOWN);
+        intended = ImmutableList.of(OTHER);
+        releasing = ImmutableList.of(SELF);
+
+        Problem problem = report().problems().get(0);
+
+        assertThat(problem.message())
+                .contains("waits to leave flip for flip1: `down` fails on flip");
+        assertThat(problem.remedy()).contains("exit 0", "kill -9");
+        assertThat(problem.fields()).containsKey("partial");
     }
 }
