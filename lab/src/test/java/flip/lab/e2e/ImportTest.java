@@ -45,6 +45,11 @@ class ImportTest {
         return result.output();
     }
 
+    /** Starts an agent whose notify script keeps its state in this folder: all tests share /run. */
+    static Daemon start(ClusterExtension fixture, String host, Path folder) {
+        return fixture.agents().startAfter(host, "export RUNTIME_DIRECTORY='" + folder + "'");
+    }
+
     private ClusterFile imported(String program, Path file, List<String> addresses)
             throws IOException {
         Path out = folder.resolve("flip.json");
@@ -170,7 +175,7 @@ class ImportTest {
                 .json()
                 .addProperty("mature", 0);
         fixture.segment().secondNetwork(fixture.lab().hosts().servers());
-        fixture.agents().startAll();
+        HOSTS.forEach(it -> start(fixture, it, folder));
         awaitBothOn("node1");
 
         Path ill = Files.createFile(folder.resolve("node1"));

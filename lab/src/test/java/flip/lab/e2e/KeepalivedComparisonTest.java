@@ -94,7 +94,7 @@ class KeepalivedComparisonTest {
 
         fixture.agents().start("arbiter");
         for (Map.Entry<Event, Outcome> step : expected.entrySet()) {
-            cause(step.getKey(), fixture.agents()::start);
+            cause(step.getKey(), host -> ImportTest.start(fixture, host, folder));
             await(name + " after " + step.getKey())
                     .atMost(ClusterExtension.TIMEOUT)
                     .pollInterval(Duration.ofMillis(500))

@@ -15,30 +15,43 @@ import java.util.stream.Stream;
  */
 final class Directive {
     private final String place;
+
+    /** The index of the line after includes are expanded. */
+    private final int position;
+
+    private final Translation to;
     private final List<String> words = new ArrayList<>();
     private final List<Directive> inside = new ArrayList<>();
     private final BitSet read = new BitSet();
     private boolean dismissed;
 
-    private Directive(String place) {
+    private Directive(String place, int position, Translation to) {
         this.place = place;
+        this.position = position;
+        this.to = to;
     }
 
     /**
-     * Reads a file.
+     * Reads a file. Mistakes that keepalived tolerates become notes.
      *
-     * @throws IllegalArgumentException when its braces or quotes do not match
+     * @throws IllegalArgumentException when its quotes do not match, or a block has no name
      */
-    static Directive parse(List<Preprocessor.Line> lines) {
-        Deque<Directive> open = new ArrayDeque<>(List.of(new Directive("")));
-        lines.forEach(line -> parse(line, open));
-        if (open.size() > 1) {
-            throw new IllegalArgumentException(open.getFirst() + " lacks its }");
+    static Directive parse(List<Preprocessor.Line> lines, Translation to) {
+        Deque<Directive> open = new ArrayDeque<>(List.of(new Directive("", 0, to)));
+        for (int i = 0; i < lines.size(); i++) {
+            parse(lines.get(i), i, open, to);
         }
-        return open.getFirst();
+        if (open.size() > 1) {
+            to.note(
+                    Rank.CHANGED,
+                    open.getFirst(),
+                    "it lacks its }, so it ends with the file; add the brace, and import again");
+        }
+        return open.getLast();
     }
 
-    private static void parse(Preprocessor.Line line, Deque<Directive> open) {
+    private static void parse(
+            Preprocessor.Line line, int position, Deque<Directive> open, Translation to) {
         boolean begun = false;
         // A password may have a lone quote, and must not appear in a note.
         String text =
@@ -52,11 +65,16 @@ final class Directive {
                 open.push(siblings.get(siblings.size() - 1));
             } else if (word.equals("}") && open.size() > 1) {
                 open.pop();
+            } else if (word.equals("}")) {
+                to.note(
+                        Rank.CHANGED,
+                        line.place(),
+                        "a } too many is ignored; check that no block ends too early");
             } else if (brace) {
                 throw new IllegalArgumentException(line.place() + " has a " + word + " too many");
             } else {
                 if (!begun) {
-                    siblings.add(new Directive(line.place()));
+                    siblings.add(new Directive(line.place(), position, to));
                 }
                 siblings.get(siblings.size() - 1).words.add(word);
             }
@@ -71,6 +89,10 @@ final class Directive {
     /** The file and the number of the line. */
     String place() {
         return place;
+    }
+
+    boolean isBelow(Directive other) {
+        return position > other.position;
     }
 
     /** Reads all words, with the name. */
@@ -96,7 +118,8 @@ final class Directive {
     }
 
     /** Converts a word of this line. */
-    int number(String word) {
+    int number(String written) {
+        String word = withoutSuffix(written);
         if (!word.matches("[-+]?\\d{1,6}")) {
             throw new IllegalArgumentException(this + ": \"" + word + "\" is no whole number");
         }
@@ -105,12 +128,24 @@ final class Directive {
 
     /** Reads the value as seconds, and returns milliseconds. */
     long millis() {
-        String seconds = value();
+        String seconds = withoutSuffix(value());
         try {
             return Translation.millis(seconds);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(this + ": " + e.getMessage(), e);
         }
+    }
+
+    private String withoutSuffix(String word) {
+        String number = word.replaceFirst("(?<=\\d)[a-zA-Z;,]+$", "");
+        if (!number.equals(word)) {
+            to.note(
+                    Rank.CHANGED,
+                    this,
+                    "\"%s\" is read as %s, but keepalived may take its default; write a plain number, and import again"
+                            .formatted(word, number));
+        }
+        return number;
     }
 
     /** Reads a user and an optional group from this index on, as {@code user:group}. */
@@ -155,14 +190,13 @@ final class Directive {
                 .reduce((earlier, later) -> later);
     }
 
-    /** Reads the block that defines a name, such as a vrrp_script. */
+    /**
+     * Finds the block that defines a name, such as a vrrp_script. Only its value counts as read.
+     */
     Optional<Directive> definition(String kind, String name) {
-        Optional<Directive> found =
-                inside.stream()
-                        .filter(it -> it.name().equals(kind) && it.value().equals(name))
-                        .findFirst();
-        found.ifPresent(it -> it.read.set(0));
-        return found;
+        return inside.stream()
+                .filter(it -> it.name().equals(kind) && it.value().equals(name))
+                .findFirst();
     }
 
     /** Reads all lines within those of that name. */
@@ -178,6 +212,11 @@ final class Directive {
     /** Counts this line and its block as read, because it is overridden or has a note. */
     void dismiss() {
         dismissed = true;
+    }
+
+    /** Counts the name as read. */
+    void markRead() {
+        read.set(0);
     }
 
     /** Whether the name was read. */

@@ -75,7 +75,7 @@ final class KeepalivedFile {
     private Directive parse(Path path, String router) {
         Preprocessor expanded = Preprocessor.run(files, path, configId(router));
         checkHosts(path, expanded.namedHosts());
-        Directive file = Directive.parse(expanded.lines());
+        Directive file = Directive.parse(expanded.lines(), to);
         boolean isEmpty = file.all("vrrp_instance").isEmpty();
         for (Preprocessor.Line line : expanded.emptyIncludes()) {
             String problem =

@@ -5,12 +5,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the commands and users of one keepalived.conf, and warns of scripts that will not work. */
 final class ScriptReader {
     private static final String DEFAULT_USER = "keepalived_script";
+    private static final Pattern QUOTED = Pattern.compile("'[^']*'|\"[^\"]*\"");
     private static final Pattern SHELL_SYNTAX =
-            Pattern.compile("&&?|\\|\\|?|[\\d&]?[<>]\\S*|\\S*;|\\[\\[|`.*|\\$\\(.*");
+            Pattern.compile("[|;<>`]|&(&|\\s|$)|\\$\\(|\\[\\[\\s");
+    private static final Pattern COMMAND_SEPARATOR =
+            Pattern.compile("[|;(){]|&&|\\b(then|else|do)\\s");
+
+    /** A program that runs its arguments. */
+    private static final Pattern WRAPPER =
+            Pattern.compile("(.*/)?((ba|da)?sh|python[\\d.]*|sudo|env|timeout|nice)");
+
+    /** A command that only prints, or leaves the start to a service manager. */
+    private static final Pattern HARMLESS =
+            Pattern.compile(
+                    "^((if|!|\\S*sudo|\\S*sh -c)\\s+)*(\\S*/)?(echo|printf|logger|grep|systemctl|service|supervisorctl|docker|podman)\\s");
+
+    private static final Pattern START =
+            Pattern.compile(
+                    "\\b(setsid|nohup|daemonize|start(up)?\\.sh)\\b|[\\s-](re)?start(\\s|$)|&$");
+
+    /** A call of a usual daemon, unless it only tests or signals. */
+    private static final Pattern DAEMON =
+            Pattern.compile(
+                    "(sudo )?((\\S*/)?(nginx|haproxy|httpd|apache2|mysqld(_safe)?|redis-server)|\\S*/sbin/\\w+d)(\\s(?!-[tvVs]).*)?");
 
     /** The name as a process, unit or pid file. Its folder and its log do not count. */
     private static final Pattern KEEPALIVED =
@@ -46,7 +68,7 @@ final class ScriptReader {
             throw new IllegalArgumentException(line + " names no program");
         }
         if (words.get(0).matches("exit|cd|!|[^/].*/.*")
-                || words.stream().anyMatch(SHELL_SYNTAX.asMatchPredicate())) {
+                || SHELL_SYNTAX.matcher(QUOTED.matcher(line.value()).replaceAll("")).find()) {
             to.note(
                     Rank.CHANGED,
                     line,
@@ -57,6 +79,24 @@ final class ScriptReader {
                 Rank.REVIEW,
                 "scripts",
                 "they run in the sandbox of flip.service, and can write almost no file; if they need more, see /usr/share/flip/own-scripts.conf");
+        return words;
+    }
+
+    /**
+     * Like {@link #command}, for a check. Unlike keepalived, flip kills what a check leaves
+     * running.
+     */
+    List<String> checkCommand(Directive line) {
+        List<String> words = command(line);
+        String advice = "flip kills what a check leaves running; start services with systemctl";
+        if (code(words)
+                .flatMap(COMMAND_SEPARATOR::splitAsStream)
+                .map(String::strip)
+                .anyMatch(ScriptReader::startsService)) {
+            to.note(Rank.CHANGED, line, "it seems to start a service, but " + advice);
+        } else {
+            to.note(Rank.REVIEW, "checks", advice);
+        }
         return words;
     }
 
@@ -76,33 +116,60 @@ final class ScriptReader {
     }
 
     private void inspect(Directive line, List<String> words) {
-        boolean isInterpreter =
-                words.size() > 1
-                        && words.get(0).matches("(.*/)?((ba|da)?sh|python[\\d.]*|sudo|env)");
-        String program = words.get(isInterpreter ? 1 : 0);
-        Optional<String> text = program.startsWith("/") ? files.tryRead(program) : Optional.of("");
-        if (text.isEmpty()) {
-            to.note(
-                    Rank.REVIEW,
-                    line,
-                    program
-                            + " cannot be read here; make sure that each server has it, and that it does not work by stopping keepalived");
+        for (String program : programs(words)) {
+            if (files.tryRead(program).isEmpty()) {
+                to.note(
+                        Rank.REVIEW,
+                        line,
+                        program
+                                + " cannot be read here; make sure that each server has it, and that it does not work by stopping keepalived");
+            }
         }
-        if ((line.value() + "\n" + text.orElse(""))
-                .lines()
-                .anyMatch(ScriptReader::controlsKeepalived)) {
+        if (code(words).anyMatch(ScriptReader::controlsKeepalived)) {
             to.note(
                     Rank.CHANGED,
                     line,
-                    program
-                            + " seems to stop or query keepalived, which moves nothing under flip; let a check exit with 1 instead");
+                    "it seems to stop or query keepalived, which moves nothing under flip; let a check exit with 1 instead");
         }
     }
 
+    /** Returns the absolute paths that a command seems to run, also through a shell. */
+    private static List<String> programs(List<String> words) {
+        if (!WRAPPER.matcher(words.get(0)).matches()) {
+            return words.get(0).startsWith("/") ? words.subList(0, 1) : List.of();
+        }
+        return COMMAND_SEPARATOR
+                .splitAsStream(String.join(" ", words))
+                .flatMap(
+                        command ->
+                                Stream.of(command.split(" ", -1))
+                                        .takeWhile(it -> !it.endsWith(">"))
+                                        .filter(
+                                                it ->
+                                                        it.startsWith("/")
+                                                                && !WRAPPER.matcher(it).matches())
+                                        .limit(1))
+                .toList();
+    }
+
+    /** Returns the lines of a command and of its readable scripts, without comments. */
+    private Stream<String> code(List<String> words) {
+        Stream<String> scripts =
+                programs(words).stream()
+                        .flatMap(it -> files.tryRead(it).stream())
+                        .filter(it -> !it.contains("\0"));
+        return Stream.concat(Stream.of(String.join(" ", words)), scripts)
+                .flatMap(String::lines)
+                .map(it -> it.replaceFirst("(^|\\s)#.*", ""));
+    }
+
     private static boolean controlsKeepalived(String line) {
-        return !line.strip().startsWith("#")
-                && KEEPALIVED.matcher(line).find()
-                && CONTROL.matcher(line).find();
+        return KEEPALIVED.matcher(line).find() && CONTROL.matcher(line).find();
+    }
+
+    private static boolean startsService(String command) {
+        return !HARMLESS.matcher(command).find()
+                && (START.matcher(command).find() || DAEMON.matcher(command).matches());
     }
 
     /** Joins words for a shell, also empty ones. */

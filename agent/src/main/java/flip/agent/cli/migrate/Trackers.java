@@ -28,7 +28,25 @@ final class Trackers {
      * @param weight added to the priority while the check passes if positive, and while it fails if
      *     negative
      */
-    record Check(String name, Map<String, Object> keys, List<String> command, int weight) {}
+    record Check(String name, Map<String, Object> keys, List<String> command, int weight) {
+        /**
+         * Turns a check of an interface into a command, which may differ between servers. Other
+         * checks stay.
+         */
+        Check withInterfaceAsCommand() {
+            if (!keys.containsKey("interface")) {
+                return this;
+            }
+            Map<String, Object> others = new LinkedHashMap<>(keys);
+            others.remove("interface");
+            others.put("interval", PROCESS_INTERVAL_MILLIS);
+            return new Check(
+                    name,
+                    others,
+                    List.of("grep", "-qx", "1", "/sys/class/net/" + name + "/carrier"),
+                    weight);
+        }
+    }
 
     private record Weight(int value, boolean reverse) {}
 
@@ -96,7 +114,17 @@ final class Trackers {
                             + kind
                             + " has this name, so keepalived ignores it, too; correct the name if you want the check");
             line.dismiss();
+        } else if (found.get().isBelow(line)) {
+            to.note(
+                    Rank.CHANGED,
+                    line,
+                    "it is left out, because keepalived ignores a "
+                            + kind
+                            + " that is defined further down; if you want the check, move it up, and import again");
+            line.dismiss();
+            return Optional.empty();
         }
+        found.ifPresent(Directive::markRead);
         return found;
     }
 
@@ -196,16 +224,22 @@ final class Trackers {
         keys.put("interval", Math.max(interval, timeout));
         keys.put("timeout", timeout);
         keys.put(
-                weight.reverse() ? "fall" : "rise",
-                script.last("rise").map(Directive::number).orElse(1));
+                weight.reverse() ? "fall" : "rise", script.last("rise").map(this::tries).orElse(1));
         keys.put(
-                weight.reverse() ? "rise" : "fall",
-                script.last("fall").map(Directive::number).orElse(1));
+                weight.reverse() ? "rise" : "fall", script.last("fall").map(this::tries).orElse(1));
         add(script.value(), keys, command, weight.reverse() ? -weight.value() : weight.value());
     }
 
+    private int tries(Directive line) {
+        int tries = line.number();
+        if (tries < 1) {
+            to.note(Rank.REVIEW, line, "it counts as 1, as in keepalived");
+        }
+        return Math.max(1, tries);
+    }
+
     private List<String> command(Directive line, boolean reverse) {
-        List<String> words = new ArrayList<>(scripts.command(line));
+        List<String> words = new ArrayList<>(scripts.checkCommand(line));
         if (!line.unreadWords().isEmpty()) {
             to.note(
                     Rank.REVIEW,

@@ -111,7 +111,7 @@ final class VirtualAddresses {
                                                     line
                                                             + " has no interface: add \"dev NAME\" to it"));
             Map<String, Object> config =
-                    configs.computeIfAbsent(line.name(), it -> new LinkedHashMap<>());
+                    configs.computeIfAbsent(address(line), it -> new LinkedHashMap<>());
             config.put(INTERFACE, device);
             if (primary.equals(Optional.of(device))) {
                 mac.ifPresent(it -> config.put("mac", it));
@@ -121,6 +121,17 @@ final class VirtualAddresses {
             }
             options(line, config);
         }
+    }
+
+    private String address(Directive line) {
+        if (!line.name().matches("[\\d.]+/(?!([012]?\\d|3[012])$).*")) {
+            return line.name();
+        }
+        to.note(
+                Rank.REVIEW,
+                line,
+                "it has no valid prefix length, so it gets /32, as in keepalived");
+        return withoutPrefix(line.name()) + "/32";
     }
 
     private Optional<String> device(Directive line) {

@@ -47,10 +47,12 @@ final class VrrpSystem {
             system.keySet().removeAll(Set.of("driver", "kernel_lease"));
             data.put(name, new LinkedHashMap<>());
         }
+        Map<String, Object> group = new LinkedHashMap<>();
         if (notifies) {
             system.put("alive", to.scriptName());
             system.put("down", to.scriptName());
-            data.values().iterator().next().put("notify", name);
+            // Not in the system's config: an address outside of the group may be on the standby.
+            group.put("config", Map.of("notify", name));
             to.notifyScript().add(name, routers);
         }
         List<String> order = routers.stream().map(VrrpGroup::router).toList();
@@ -59,14 +61,9 @@ final class VrrpSystem {
                 .addresses()
                 .mainInterface()
                 .ifPresent(it -> system.put("config", Map.of("interface", it)));
-        system.put(
-                "data",
-                List.of(
-                        ImmutableMap.of(
-                                "prefer",
-                                order,
-                                "group",
-                                data.entrySet().stream().map(VrrpSystem::datum).toList())));
+        group.put("prefer", order);
+        group.put("group", data.entrySet().stream().map(VrrpSystem::datum).toList());
+        system.put("data", List.of(group));
         if (!preferred.failback().equals("auto")) {
             system.put("failback", preferred.failback());
         }
@@ -91,15 +88,16 @@ final class VrrpSystem {
 
     private Map<String, Object> check(int index) {
         Trackers.Check check = preferred.checks().get(index);
+        Trackers.Check usual = check.withInterfaceAsCommand();
         StringBuilder cases = new StringBuilder();
-        for (VrrpGroup other : routers) {
-            if (hasSameCheckKeys(other)
-                    && !other.checks().get(index).command().equals(check.command())) {
+        for (VrrpGroup other : Iterables.filter(routers, this::hasSameCheckKeys)) {
+            List<String> command = other.checks().get(index).withInterfaceAsCommand().command();
+            if (!command.equals(usual.command())) {
                 cases.append(
                         "%s) exec %s;; "
                                 .formatted(
                                         ShellQuoting.quoted(other.router()),
-                                        ScriptReader.quote(other.checks().get(index).command())));
+                                        ScriptReader.quote(command)));
             }
         }
         Map<String, Object> keys = new LinkedHashMap<>();
@@ -110,19 +108,22 @@ final class VrrpSystem {
                             "/bin/sh",
                             "-c",
                             "case $FLIP_SERVER in %s*) exec %s;; esac"
-                                    .formatted(cases, ScriptReader.quote(check.command()))));
+                                    .formatted(cases, ScriptReader.quote(usual.command()))));
         } else if (!check.command().isEmpty()) {
             keys.put("command", check.command());
         }
-        keys.putAll(check.keys());
+        keys.putAll(cases.isEmpty() ? check.keys() : usual.keys());
         return keys;
     }
 
     private boolean hasSameCheckKeys(VrrpGroup other) {
         return other.checks().stream()
-                .map(Trackers.Check::keys)
+                .map(it -> it.withInterfaceAsCommand().keys())
                 .toList()
-                .equals(preferred.checks().stream().map(Trackers.Check::keys).toList());
+                .equals(
+                        preferred.checks().stream()
+                                .map(it -> it.withInterfaceAsCommand().keys())
+                                .toList());
     }
 
     private void addDifferences(VrrpGroup other) {
@@ -143,7 +144,9 @@ final class VrrpSystem {
         if (!hasSameCheckKeys(other)) {
             noteDifference(
                     other,
-                    "checks, " + other.checks().stream().map(Trackers.Check::name).toList(),
+                    "checks, "
+                            + other.checks().stream().map(Trackers.Check::name).toList()
+                            + ", and always fails one whose interface or script it lacks",
                     "health");
         }
         // The last router has nobody to preempt, unless weights reorder them.

@@ -149,8 +149,7 @@ class ImportCommandTest {
             delimiter = '|',
             textBlock =
                     """
-        keepalived | vrrp_instance a {         | (line 1) lacks its }
-        keepalived | }                         | line 1 has a } too many
+        keepalived | {                         | line 1 has a { too many
         keepalived | virtual_server ::1 80 {}  | it has no vrrp_instance
         keepalived | vrrp_instance a {}        | does not name the routers
         vippy      | {version: x, nodes: [], vips: []} | version is "x", and must be a whole number
@@ -168,7 +167,7 @@ class ImportCommandTest {
         String hostile = "x\033[H\033[J";
         String refused = "{\"version\": \"%s\", \"nodes\": [], \"vips\": []}".formatted(hostile);
 
-        assertThat(said("keepalived", hostile + " {"))
+        assertThat(said("keepalived", "include " + hostile))
                 .contains("x\\u001b[H")
                 .doesNotContain("\033");
         assertThat(said("vippy", refused)).doesNotContain("\033");

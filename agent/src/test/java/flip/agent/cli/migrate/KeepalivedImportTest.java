@@ -89,10 +89,17 @@ class KeepalivedImportTest {
         return new Result(exitCode, output.toString(), json.replace("\"", ""));
     }
 
-    /** Runs the written script as the agent would, for the datum with the key and for another. */
-    private void notify(String server, String event, String reason)
+    /** Runs the written script as the agent would, for two data. */
+    private List<String> notify(String server, String event, String reason)
             throws IOException, InterruptedException {
-        for (String key : List.of("", "web")) {
+        return notify(server, event, reason, List.of("a/24", "b/24"));
+    }
+
+    /** Runs it for these data side by side, and returns the states whose commands it started. */
+    private List<String> notify(String server, String event, String reason, List<String> data)
+            throws IOException, InterruptedException {
+        List<Process> runs = new ArrayList<>();
+        for (String datum : data) {
             ProcessBuilder script =
                     new ProcessBuilder(folder.resolve("scripts/flip_notify.sh").toString());
             script.environment()
@@ -104,10 +111,22 @@ class KeepalivedImportTest {
                                     event,
                                     "FLIP_REASON",
                                     reason,
+                                    "FLIP_DATUM",
+                                    datum,
                                     "FLIP_CONFIG_notify",
-                                    key));
-            assertThat(script.start().waitFor()).isZero();
+                                    "web",
+                                    "RUNTIME_DIRECTORY",
+                                    folder.toString()));
+            runs.add(script.start());
         }
+        List<String> states = new ArrayList<>();
+        for (Process run : runs) {
+            assertThat(run.waitFor()).isZero();
+            run.errorReader()
+                    .lines()
+                    .forEach(it -> states.add(it.replaceFirst(": starting.*", "")));
+        }
+        return states;
     }
 
     /** Returns a command that runs some code, logs its arguments, and fails. */
@@ -216,7 +235,7 @@ class KeepalivedImportTest {
         "/etc/init.d/keepalived stop, 2",
         "killall keepalived, 2",
         "' # pkill keepalived', 0",
-        "/etc/keepalived/nginx.sh restart, 0"
+        "/etc/keepalived/nginx.sh stop, 0"
     })
     void aCheckThatStopsKeepalivedIsAChange(String script, int exitCode) throws IOException {
         assertThat(run(tracking("script " + write("check", script))).exitCode())
@@ -387,6 +406,112 @@ class KeepalivedImportTest {
 
         assertThat(result.json()).containsOnlyOnce("notify:web");
         awaitLog("$(id)", "any INSTANCE web " + Ascii.toUpperCase(state) + " 150");
+    }
+
+    @Test
+    void notifyFollowsTheGroupWhileAddressesComeAndGo() throws IOException, InterruptedException {
+        assertThat(run(base("notify /bin/true")).json()).contains("data:[{config:{notify:web},");
+
+        assertThat(notify("h1", "down", "cleanup")).containsExactly("BACKUP");
+        assertThat(notify("h1", "alive", "")).containsExactly("MASTER");
+        assertThat(notify("h1", "down", "removed", List.of("a/24"))).isEmpty();
+        assertThat(notify("h1", "down", "cleanup", List.of("c"))).isEmpty();
+        assertThat(notify("h1", "alive", "", List.of("c"))).isEmpty();
+        List<String> data = List.of("b/24", "c");
+        assertThat(notify("h1", "down", "unfit", data)).containsExactly("FAULT");
+        assertThat(notify("h1", "alive", "", data)).containsExactly("MASTER");
+        assertThat(notify("h1", "down", "removed", data)).containsExactly("STOP");
+    }
+
+    @Test
+    void theStateOfAKilledAgentDoesNotSuppressMaster() throws IOException, InterruptedException {
+        run(base("notify /bin/true"));
+        notify("h1", "alive", "");
+
+        assertThat(notify("h1", "alive", "")).containsExactly("MASTER");
+    }
+
+    @Test
+    void notifyRunsEvenIfItsStateCannotBeRecorded() throws IOException, InterruptedException {
+        run(base("notify /bin/true"));
+        write("notify", "a file in place of the folder");
+
+        assertThat(notify("h1", "alive", "")).contains("MASTER");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pidof nginx || /usr/sbin/nginx, 2",
+        "if ! pidof haproxy; then haproxy -f /etc/h.cfg; fi, 2",
+        "/opt/app restart, 2",
+        "/opt/app >/dev/null 2>&1 &, 2",
+        "setsid -f sh -c \"echo up; exec app\", 2",
+        "sudo /bin/systemctl restart app, 0",
+        "pidof nginx || systemctl start nginx, 0",
+        "nginx -t 2>&1 # no start, 0"
+    })
+    void aCheckThatStartsAServiceIsAChange(String script, int exitCode) throws IOException {
+        Result result = run(tracking("script " + write("check", script)));
+
+        assertThat(result.output()).contains("kills what a check leaves running");
+        assertThat(result.exitCode()).isEqualTo(exitCode);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/bin/bash -c %s, query keepalived",
+        "sudo -u app /bin/sh -e %s, query keepalived",
+        "sh -c '/bin/true&&%s', query keepalived",
+        "/bin/ps -ef|grep nginx, need a shell",
+        "/bin/true>/dev/null, need a shell"
+    })
+    void neitherAWrapperNorAMissingBlankHidesAProblem(String command, String note)
+            throws IOException {
+        String script = command.replace("%s", write("check", "killall keepalived"));
+
+        assertThat(run(tracking("script \"" + script + "\"")).changes()).contains(note);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "track_script, vrrp_script c { script /bin/false }",
+        "track_process, vrrp_track_process c { process nginx }"
+    })
+    void aTrackerBelowItsInstanceIsLeftOut(String kind, String definition) throws IOException {
+        Result result = run(base(kind + " { c }") + definition);
+
+        assertThat(result.json()).contains("192.0.2.50").doesNotContain("health");
+        assertThat(result.changes()).contains("defined further down");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'check }', check, lacks its }, health",
+        "'check }', 'check } }', } too many, health",
+        "rise 3, interval 2s, :3): \"2s\" is read as 2, interval:2000",
+        "rise 3, rise 4;, is read as 4, rise:4",
+        "rise 3, rise 0, :3): it counts as 1, rise:1",
+        "/24, /255.255.255.0, no valid prefix, 192.0.2.50/32"
+    })
+    void aMistakeThatKeepalivedToleratesGetsANote(
+            String right, String wrong, String note, String json) throws IOException {
+        Result result = run(tracking("script /bin/true", "rise 3").replace(right, wrong));
+
+        assertThat(result.output()).contains(note);
+        assertThat(result.json()).contains(json);
+    }
+
+    @Test
+    void eachRouterChecksItsOwnInterface() throws IOException {
+        String first = base("notify_master /opt/promote").replaceFirst("virtual_ipaddress.*", "");
+
+        Result result =
+                run(first, write("h2.conf", first.replace("eth0", "ens3").replace("150", "100")));
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.json())
+                .containsSubsequence("h2)", "/ens3/carrier", "*)", "/eth0/carrier")
+                .doesNotContain("interface:");
     }
 
     @Test
