@@ -180,7 +180,7 @@ final class Releaser {
                 last.merge(present, holding.step(), Comparators::max);
             }
         }
-        return last;
+        return ImmutableMap.copyOf(last);
     }
 
     /**
