@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stable code of a {@link Problem}, with its severity and usual remedy. Each has an entry in
- * docs/guides/runbook.md.
+ * docs/on-call/problems.md.
  */
 @JsonAdapter(ProblemCode.Adapter.class)
 public enum ProblemCode {

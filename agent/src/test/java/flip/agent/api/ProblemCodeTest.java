@@ -14,7 +14,7 @@ class ProblemCodeTest {
                 Files.readString(
                         Path.of(
                                 System.getProperty("flip.repository", ".."),
-                                "docs/guides/runbook.md"));
+                                "docs/on-call/problems.md"));
 
         for (ProblemCode code : ProblemCode.values()) {
             assertThat(runbook)

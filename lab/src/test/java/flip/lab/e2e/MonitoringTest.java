@@ -30,14 +30,14 @@ class MonitoringTest {
                 "promtool", "check", "rules", "--lint-fatal", PrometheusServer.RULES.toString());
 
         String rules = Files.readString(PrometheusServer.RULES);
-        String runbook = read("docs/guides/runbook.md");
+        String runbook = read("docs/on-call/problems.md");
         assertThat(matches("alert: (\\w+)", rules))
                 .isNotEmpty()
                 .allSatisfy(
                         alert -> {
                             assertThat(rules)
                                     .contains(
-                                            "runbook.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
+                                            "problems.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
                             assertThat(runbook).contains("### " + alert + "\n");
                         });
     }
