@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds settings that open this host to attackers (docs/internals/attacks.md). Keys have their own
- * reader.
+ * Finds settings that open this host to attackers (docs/background/threat-model.md). Keys have
+ * their own reader.
  */
 final class HostSecurityCheck {
     private final JsonFields file;

@@ -116,7 +116,7 @@ final class DatagramSockets {
         this.counts = counts;
         try {
             // The port is shared only after the bind, so a second agent still finds it in use.
-            // Other users may still get at a high port (docs/internals/attacks.md, U18).
+            // Other users may still get at a high port.
             shared =
                     open(
                             socket ->

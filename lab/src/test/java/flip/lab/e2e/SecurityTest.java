@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Statements of docs/reference/security.md, on real agents. */
+/** Promises of docs/background/threat-model.md, on real agents. */
 @NeedsNamespaces
 class SecurityTest {
     @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();

@@ -52,7 +52,7 @@ final class MembersCheck {
                                             || HostAddress.isOfThisHost(host))
                     .forEach(host -> findings.add(port(host, port)));
         }
-        // The kernel reserves such a port on one interface only (docs/internals/attacks.md, U18).
+        // The kernel reserves such a port on one interface only.
         if (port >= FIRST_USER_PORT && LINK_LOCAL.matcher(settings.bindHost()).lookingAt()) {
             findings.add(
                     Finding.warn(
@@ -90,7 +90,7 @@ final class MembersCheck {
         return findings;
     }
 
-    /** An empty data_dir leaves only the voters of the file (docs/internals/attacks.md, M17). */
+    /** An empty data_dir leaves only the voters of the file. */
     private Optional<Finding> missingVoters(StatusReport report) {
         List<String> listed =
                 settings.clusterSpec().configuration().roster().voters().stream()
@@ -112,10 +112,7 @@ final class MembersCheck {
                         "run `flip config --save`"));
     }
 
-    /**
-     * The other server keeps room only for packets from {@code ip} (docs/internals/attacks.md,
-     * S10).
-     */
+    /** In a flood, the other server keeps room only for packets from {@code ip}. */
     private Optional<Finding> source(Server self, Server other, String host) {
         try (DatagramSocket socket = new DatagramSocket(null)) {
             List<InetAddress> own = HostNameResolver.SYSTEM.lookUp(self.hosts().get(0));

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Checks whether forged ICMP can make the kernel split flip's datagrams (docs/internals/attacks.md,
- * S15).
+ * Checks whether forged ICMP can make the kernel split flip's datagrams. False fragments can then
+ * block long messages, and so a failover, while pings still arrive.
  */
 final class MtuCheck {
     private static final Path SETTING = Path.of("/proc/sys/net/ipv4/route/min_pmtu");
