@@ -51,7 +51,7 @@ final class NextSteps {
         if (!cluster.addresses().isEmpty()) {
             lines.add(
                     "If a server has such an address already, name it in `prefer` first"
-                            + " (docs/guides/operating.md).");
+                            + " (docs/guides/address-in-use.md).");
         }
         lines.add(
                 "On each server, open port "
