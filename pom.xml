@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.flip</groupId>
   <artifactId>flip-parent</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
+  <version>1.0.0-rc1</version>
   <packaging>pom</packaging>
   <name>flip</name>
   <description>Keeps addresses and jobs on the right servers.</description>
@@ -245,6 +245,18 @@
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <!-- bin/package runs it. -->
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <projectType>application</projectType>
+            <outputFormat>json</outputFormat>
+            <outputName>flip.cdx</outputName>
+            <skipAttach>true</skipAttach>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

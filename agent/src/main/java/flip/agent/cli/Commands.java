@@ -209,11 +209,12 @@ public final class Commands implements Runnable {
                 : StandardCharsets.UTF_8;
     }
 
-    /** The version of the jar. */
+    /** The version of the jar, and its commit. */
     static final class VersionLine implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {"flip " + FlipVersion.ofJar()};
+            String commit = FlipVersion.commit().map(id -> " (commit " + id + ")").orElse("");
+            return new String[] {"flip " + FlipVersion.ofJar() + commit};
         }
     }
 }

@@ -14,6 +14,11 @@ public final class FlipVersion {
                 .orElse("unpackaged");
     }
 
+    /** Commit of the build. The launcher names it only for {@code --version}, if it knows it. */
+    public static Optional<String> commit() {
+        return Optional.ofNullable(System.getProperty("flip.commit"));
+    }
+
     /** The source tree that flip was started from; empty when flip is installed. */
     public static Optional<Path> sourceTree() {
         return Optional.ofNullable(System.getProperty("flip.home"))

@@ -1,0 +1,72 @@
+# What the scripts of the .deb and the .rpm share. It must have no percent sign, which rpm would expand.
+
+# Exists while the agent is stopped for an upgrade.
+stopped_for_upgrade=/run/flip.stopped-for-upgrade
+
+has_systemd() {
+    [ -d /run/systemd/system ]
+}
+
+# An agent that waits for its next start counts, too.
+is_running() {
+    has_systemd || return 1
+    case $(systemctl show --value --property ActiveState flip.service) in
+    active | activating | reloading) return 0 ;;
+    *) return 1 ;;
+    esac
+}
+
+# Has the agent hand over, while its jar and scripts are still its own. The arguments are the command that stops a unit.
+stop_agent() {
+    is_running || return 0
+    echo "Stopping flip, which hands over first."
+    : >"$stopped_for_upgrade"
+    "$@" flip.service
+    if is_running; then
+        rm "$stopped_for_upgrade"
+        echo "flip still runs, as this host forbids packages to stop it. Stop or restart it now." >&2
+    fi
+}
+
+# An agent that does not start leaves the package installed, so that the next one can replace it.
+start_agent_if_stopped() {
+    [ -e "$stopped_for_upgrade" ] || return 0
+    rm "$stopped_for_upgrade"
+    echo "Starting flip again."
+    systemctl start flip.service || echo "flip did not start: see journalctl -u flip" >&2
+}
+
+reload_units() {
+    ! has_systemd || systemctl daemon-reload
+}
+
+set_up() {
+    if command -v systemd-sysusers >/dev/null; then
+        systemd-sysusers flip.conf
+        ! has_systemd || systemd-tmpfiles --create flip.conf
+    fi
+    # Makes the class archive, so that the first start is fast, too. It also says if Java is too old.
+    FLIP_ARCHIVE=${FLIP_ARCHIVE:-now} /usr/bin/flip --version || echo "flip is installed, but does not run yet." >&2
+    reload_units
+}
+
+# A table that still guards an address stays: it keeps this host from answering for that address.
+delete_empty_tables() {
+    command -v nft >/dev/null || return 0
+    nft list tables 2>/dev/null | grep -E ' flip_([0-9a-f]+_(leases|leaving)|release_[0-9]+)$' | while read -r _ family table; do
+        if nft list table "$family" "$table" | sed -n '/set guarded/,/}/p' | grep -q elements; then
+            echo "The nftables table $family $table stays, because it still guards an address." >&2
+        else
+            nft delete table "$family" "$table"
+        fi
+    done
+}
+
+# Removes what flip makes again by itself. The configuration and the state stay.
+clean_up() {
+    rm -rf /var/cache/flip /run/flip /run/flip-elect "$stopped_for_upgrade"
+    delete_empty_tables
+    reload_units
+    # This fails if systemd has forgotten the unit already.
+    ! has_systemd || systemctl reset-failed flip.service 2>/dev/null || true
+}

@@ -1,0 +1,71 @@
+# bin/package fills this in, and names the folder with the files in the macro "staged".
+
+# The native library of JNA is there for each processor, and must stay as it is.
+%global _binaries_in_noarch_packages_terminate_build 0
+%global __os_install_post %{nil}
+%global _build_id_links none
+
+Name: flip
+Version: @VERSION@
+Release: 1
+Summary: Failover of virtual IP addresses and jobs, by quorum
+License: MIT AND Apache-2.0 AND EPL-2.0
+Group: System Environment/Daemons
+Packager: @MAINTAINER@
+BuildArch: noarch
+AutoReqProv: no
+Requires: (java-17-headless or java-21-headless or java-25-headless)
+Requires: coreutils, grep, iproute, nftables, sed, util-linux
+
+%description
+flip moves virtual IP addresses between Linux servers when one of them fails.
+The servers decide by majority who is down. It can also keep a job running on
+one server at a time, and elect a leader for other programs.
+
+%install
+mkdir -p %{buildroot}/etc/flip %{buildroot}/var/cache/flip
+cp -a "%{staged}" %{buildroot}/usr
+# An installation without documents keeps these.
+mkdir -p %{buildroot}/usr/share/licenses/flip
+cp -a "%{staged}"/share/doc/flip/LICENSE "%{staged}"/share/doc/flip/licenses/* %{buildroot}/usr/share/licenses/flip
+
+%pre
+@FUNCTIONS@
+stop_agent systemctl stop
+
+%preun
+@FUNCTIONS@
+if [ "$1" -eq 0 ]; then
+    stop_agent systemctl stop
+    ! command -v systemctl >/dev/null || systemctl --no-reload --quiet disable flip.service
+fi
+
+%postun
+@FUNCTIONS@
+if [ "$1" -eq 0 ]; then
+    clean_up
+fi
+
+%posttrans
+@FUNCTIONS@
+# Only now are the files of the old version gone.
+set_up
+start_agent_if_stopped
+
+%files
+%dir /etc/flip
+%dir /var/cache/flip
+/usr/bin/flip
+/usr/lib/flip
+/usr/lib/systemd/system/flip.service
+/usr/lib/sysusers.d/flip.conf
+/usr/lib/tmpfiles.d/flip.conf
+/usr/share/bash-completion/completions/flip
+/usr/share/flip
+%doc /usr/share/man/man1/*
+%doc /usr/share/doc/flip
+%license /usr/share/licenses/flip
+
+%changelog
+* @DATE@ @MAINTAINER@ - @VERSION@-1
+- See CHANGELOG.md.
