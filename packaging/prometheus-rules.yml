@@ -10,7 +10,7 @@ groups:
           severity: critical
         annotations:
           summary: "Addresses or jobs of {{ $labels.system }} in {{ $labels.job }} are on no server: {{ $value }}."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipdataunowned
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipdataunowned
 
       - alert: FlipQuorumLost
         expr: max by (job) (flip_quorum_reached - flip_quorum_needed) < 0
@@ -19,7 +19,7 @@ groups:
           severity: critical
         annotations:
           summary: "No server of {{ $labels.job }} reaches a quorum. Nothing fails over."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipquorumlost
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipquorumlost
 
       - alert: FlipClusterDown
         expr: max by (job) (up{job=~"flip.*"}) == 0
@@ -28,7 +28,7 @@ groups:
           severity: critical
         annotations:
           summary: "No agent of {{ $labels.job }} answers Prometheus."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipclusterdown
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipclusterdown
 
       - alert: FlipAgentStalled
         expr: flip_problems{code="node_stalled"} > 0
@@ -37,7 +37,7 @@ groups:
           severity: critical
         annotations:
           summary: "The agent on {{ $labels.instance }} hangs, and its metrics are old."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipagentstalled
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipagentstalled
 
       # A healthy cluster may have no standby on purpose, as during a drain.
       - alert: FlipNoStandby
@@ -47,7 +47,7 @@ groups:
           severity: warning
         annotations:
           summary: "One more failure in {{ $labels.job }} can cause an outage."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipnostandby
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipnostandby
 
       - alert: FlipAgentDown
         expr: up{job=~"flip.*"} == 0
@@ -56,7 +56,7 @@ groups:
           severity: warning
         annotations:
           summary: "The agent on {{ $labels.instance }} does not answer Prometheus."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipagentdown
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipagentdown
 
       - alert: FlipProblem
         expr: max by (job, code) (flip_problems{severity=~"critical|error"} or flip_problems{code="certificate_expiring"}) > 0
@@ -65,7 +65,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} has the problem {{ $labels.code }}."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipproblem
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipproblem
 
       - alert: FlipFlapping
         expr: max by (job, system) (sum without (cause) (increase(flip_moves_total{cause=~"server_down|unhealthy|datum_failed"}[30m]))) > 4
@@ -74,7 +74,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.system }} in {{ $labels.job }} fails over again and again."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipflapping
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipflapping
 
       - alert: FlipDrainForgotten
         expr: max by (job) (flip_orders{kind="drain"}) > 0
@@ -83,4 +83,4 @@ groups:
           severity: warning
         annotations:
           summary: "A server of {{ $labels.job }} has been drained for a day."
-          runbook_url: file:///usr/share/doc/flip/on-call/problems.md#flipdrainforgotten
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipdrainforgotten
