@@ -1,117 +1,343 @@
 package flip.agent.api;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
 import com.google.gson.annotations.JsonAdapter;
+import java.util.List;
 
 /**
- * Stable name of a kind of event. docs/reference/events.md has the meaning and the fields of each.
+ * Stable name of a kind of event, with its meaning and the names of its fields. {@code
+ * bin/reference} makes the tables of docs/reference/events.md from these.
  */
 @JsonAdapter(LowerCaseEnums.class)
 public enum EventCode {
-    // Failovers.
-    FAILOVER_STALLED(Severity.ERROR),
-    FAILOVER_ENDED(Severity.NOTICE),
-    ASSIGNED(Severity.INFO, Shown.IN_DETAILS),
-    UNASSIGNED(Severity.WARNING, Shown.IN_DETAILS),
+    FAILOVER_STALLED(
+            Topic.FAILOVERS,
+            Severity.ERROR,
+            "Data have had no owner for seconds. See `flip status`.",
+            "failover system datum count from to cause"),
+    FAILOVER_ENDED(
+            Topic.FAILOVERS,
+            Severity.NOTICE,
+            "The new owner holds the data. `gap_ms` is absent if it is not known.",
+            "failover system datum count from to cause gap_ms estimated"),
+    ASSIGNED(
+            Topic.FAILOVERS,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "The servers agreed on a new owner.",
+            "system group count from to"),
+    UNASSIGNED(
+            Topic.FAILOVERS,
+            Severity.WARNING,
+            Shown.IN_DETAILS,
+            "No server can take the data.",
+            "system group count from"),
 
-    // Servers and quorum.
-    SERVER_UP(Severity.NOTICE),
-    SERVER_DOWN(Severity.WARNING),
-    SERVER_LEFT(Severity.NOTICE),
-    SERVER_SUSPECTED(Severity.INFO, Shown.IN_DETAILS),
-    SERVER_ANSWERS(Severity.INFO, Shown.IN_DETAILS),
-    SERVER_REFUSED(Severity.WARNING),
-    JOIN_WAITING(Severity.INFO, Shown.IN_DETAILS),
-    LEASE_HELD(Severity.INFO),
-    LEASE_LOST(Severity.WARNING),
-    LEASE_ENDED(Severity.INFO, Shown.IN_DETAILS),
-    ALL_RELEASED(Severity.WARNING),
-    CLUSTER_LEFT(Severity.WARNING),
-    RECOVERY_ORDERED(Severity.WARNING),
-    RECOVERY_REFUSED(Severity.WARNING),
+    SERVER_UP(Topic.SERVERS, Severity.NOTICE, "A server has joined.", "server"),
+    SERVER_DOWN(
+            Topic.SERVERS, Severity.WARNING, "A quorum agreed that a server has failed.", "server"),
+    SERVER_LEFT(
+            Topic.SERVERS,
+            Severity.NOTICE,
+            "An agent has ended, and its data were handed over.",
+            "server"),
+    SERVER_SUSPECTED(
+            Topic.SERVERS,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "A server has not answered for `ping_timeout`.",
+            "server silent_ms"),
+    SERVER_ANSWERS(
+            Topic.SERVERS,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "A suspected server answers again.",
+            "server"),
+    SERVER_REFUSED(
+            Topic.SERVERS,
+            Severity.WARNING,
+            "Messages of an unknown server, a copy or another cluster are dropped.",
+            "server"),
+    JOIN_WAITING(
+            Topic.SERVERS,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "This server waits for others before it can join.",
+            ""),
+    LEASE_HELD(Topic.SERVERS, Severity.INFO, "Enough voters reach this server.", ""),
+    LEASE_LOST(Topic.SERVERS, Severity.WARNING, "Too few voters reach this server.", ""),
+    LEASE_ENDED(
+            Topic.SERVERS,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "This server needs no lease, because it is not up.",
+            ""),
+    ALL_RELEASED(Topic.SERVERS, Severity.WARNING, "This server releases all its data.", ""),
+    CLUSTER_LEFT(
+            Topic.SERVERS,
+            Severity.WARNING,
+            "This server halts, or starts anew in another cluster.",
+            ""),
+    RECOVERY_ORDERED(Topic.SERVERS, Severity.WARNING, "An operator ran `flip recover`.", ""),
+    RECOVERY_REFUSED(Topic.SERVERS, Severity.WARNING, "A recovery order was refused.", ""),
 
-    // Agreement.
-    VOTED(Severity.DEBUG, Shown.IN_DETAILS),
-    VIEW_REFUSED(Severity.DEBUG, Shown.IN_DETAILS),
-    VIEW_CHOSEN(Severity.DEBUG, Shown.IN_DETAILS),
-    VIEW_INSTALLED(Severity.DEBUG, Shown.IN_DETAILS),
-    VIEW_CONFLICT(Severity.WARNING),
-    VIEW_LAGGING(Severity.WARNING),
-    INCARNATION_STARTED(Severity.DEBUG, Shown.IN_DETAILS),
+    VOTED(
+            Topic.AGREEMENT,
+            Severity.DEBUG,
+            Shown.IN_DETAILS,
+            "This server voted on a change.",
+            "vote round"),
+    VIEW_REFUSED(
+            Topic.AGREEMENT,
+            Severity.DEBUG,
+            Shown.IN_DETAILS,
+            "This server objected to a view.",
+            "epoch"),
+    VIEW_CHOSEN(
+            Topic.AGREEMENT,
+            Severity.DEBUG,
+            Shown.IN_DETAILS,
+            "A quorum accepted the proposal of this server.",
+            "epoch round"),
+    VIEW_INSTALLED(
+            Topic.AGREEMENT,
+            Severity.DEBUG,
+            Shown.IN_DETAILS,
+            "This server acts on a new view.",
+            "epoch"),
+    VIEW_CONFLICT(
+            Topic.AGREEMENT, Severity.WARNING, "Two servers disagree on what was agreed.", "epoch"),
+    VIEW_LAGGING(
+            Topic.AGREEMENT, Severity.WARNING, "This server cannot act on what was agreed.", ""),
+    INCARNATION_STARTED(
+            Topic.AGREEMENT,
+            Severity.DEBUG,
+            Shown.IN_DETAILS,
+            "This server asks to join or to leave.",
+            "incarnation"),
 
-    // Health and data.
-    SERVER_FIT(Severity.NOTICE),
-    SERVER_UNFIT(Severity.WARNING),
-    FENCE_ENDED(Severity.NOTICE),
-    FENCE_TIMED_OUT(Severity.WARNING),
-    HANDOVER_TIMED_OUT(Severity.WARNING),
-    DATUM_CONTESTED(Severity.WARNING),
-    DATUM_MISPLACED(Severity.WARNING),
-    DATUM_LOST(Severity.WARNING),
-    DATUM_FAILED(Severity.WARNING),
-    SETTINGS_ROLLED_BACK(Severity.WARNING),
-    JOB_FINISHED(Severity.INFO),
+    SERVER_FIT(
+            Topic.DATA,
+            Severity.NOTICE,
+            "A server is fit or degraded, or has another role.",
+            "server system fitness reason"),
+    SERVER_UNFIT(
+            Topic.DATA,
+            Severity.WARNING,
+            "A health check, interface or driver of a server fails.",
+            "server system fitness reason"),
+    FENCE_ENDED(Topic.DATA, Severity.NOTICE, "The fence of a server is over.", "server system by"),
+    FENCE_TIMED_OUT(
+            Topic.DATA,
+            Severity.WARNING,
+            "Data move although the fence did not succeed.",
+            "server system"),
+    HANDOVER_TIMED_OUT(
+            Topic.DATA,
+            Severity.WARNING,
+            "Data are acquired although a server has not released them.",
+            "system group"),
+    DATUM_CONTESTED(
+            Topic.DATA, Severity.WARNING, "Another host claims an address.", "system datum"),
+    DATUM_MISPLACED(
+            Topic.DATA,
+            Severity.WARNING,
+            "An address of another server is removed here.",
+            "system datum"),
+    DATUM_LOST(
+            Topic.DATA,
+            Severity.WARNING,
+            "A held datum has vanished from this host.",
+            "system datum"),
+    DATUM_FAILED(
+            Topic.DATA,
+            Severity.WARNING,
+            "A job, the check of a datum, or a new datum has failed.",
+            "system datum"),
+    SETTINGS_ROLLED_BACK(
+            Topic.DATA, Severity.WARNING, "Data go back to their former settings.", "system group"),
+    JOB_FINISHED(
+            Topic.DATA,
+            Severity.INFO,
+            "A job has ended, and is not started again.",
+            "system datum"),
 
-    // Elections.
-    LEADER_ELECTED(Severity.INFO),
-    LEADER_DEPOSED(Severity.INFO),
-    LEADERS_CHANGED(Severity.INFO),
-    ELECTION_SOCKET_FAILED(Severity.WARNING),
+    LEADER_ELECTED(
+            Topic.ELECTIONS,
+            Severity.INFO,
+            "A program on this server has got the lock of a path.",
+            "path candidate token"),
+    LEADER_DEPOSED(
+            Topic.ELECTIONS,
+            Severity.INFO,
+            "A program on this server leads no more. The reason is `left`, `disconnected`, `silent`, `no_lease`, `drained` or `not_up`.",
+            "path candidate token reason"),
+    LEADERS_CHANGED(
+            Topic.ELECTIONS,
+            Severity.INFO,
+            "Counts the changes that got no event of their own.",
+            "elected deposed"),
+    ELECTION_SOCKET_FAILED(
+            Topic.ELECTIONS,
+            Severity.WARNING,
+            "The socket that `elections.socket` names cannot be opened.",
+            ""),
 
-    // Scripts, drivers and plugins.
-    SCRIPT_RAN(Severity.INFO, Shown.IN_DETAILS),
-    SCRIPT_FAILED(Severity.WARNING),
-    SCRIPT_OUTPUT(Severity.INFO, Shown.IN_DETAILS),
-    DRIVER_FAILED(Severity.ERROR),
-    DRIVER_LOCK_FAILED(Severity.WARNING),
-    DRIVER_LINGERS(Severity.WARNING),
-    WATCH_FAILED(Severity.WARNING),
-    WATCH_RECOVERED(Severity.INFO),
-    PLUGIN_FAILED(Severity.ERROR),
-    PLUGIN_RECOVERED(Severity.INFO),
+    SCRIPT_RAN(
+            Topic.PROGRAMS,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "`alive`, `down` or a hook has ended. The verbs of a job are `start` and `stop`; those of a driver beside scripts are `acquisition` and `release`.",
+            "system datum verb took_ms"),
+    SCRIPT_FAILED(
+            Topic.PROGRAMS,
+            Severity.WARNING,
+            "`alive`, `down` or a hook has failed.",
+            "system datum verb took_ms reason"),
+    SCRIPT_OUTPUT(
+            Topic.PROGRAMS,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "A script printed a line.",
+            "system datum"),
+    DRIVER_FAILED(
+            Topic.PROGRAMS, Severity.ERROR, "A driver has ended, hangs or cannot start.", "driver"),
+    DRIVER_LOCK_FAILED(
+            Topic.PROGRAMS,
+            Severity.WARNING,
+            "The lock file of a driver is taken, or cannot be used.",
+            "driver"),
+    DRIVER_LINGERS(
+            Topic.PROGRAMS,
+            Severity.WARNING,
+            "A driver still releases data while the agent ends.",
+            "pid"),
+    WATCH_FAILED(Topic.PROGRAMS, Severity.WARNING, "Claims of other hosts go unnoticed.", ""),
+    WATCH_RECOVERED(Topic.PROGRAMS, Severity.INFO, "Claims of other hosts are noticed again.", ""),
+    PLUGIN_FAILED(
+            Topic.PROGRAMS, Severity.ERROR, "A plugin has failed, or does not answer.", "plugin"),
+    PLUGIN_RECOVERED(Topic.PROGRAMS, Severity.INFO, "A plugin answers in time again.", "plugin"),
 
-    // Configuration and orders.
-    CONFIG_CHANGED(Severity.NOTICE),
-    CLUSTER_PAUSED(Severity.WARNING),
-    ORDER_STOPPED(Severity.WARNING),
-    CONFIG_UNCHANGED(Severity.INFO),
-    CONFIG_WARNING(Severity.WARNING),
-    CONFIG_REFUSED(Severity.ERROR),
-    CONFIG_DIFFERS(Severity.WARNING),
-    CONFIG_UNCHECKED(Severity.WARNING),
-    KEYS_CHANGED(Severity.INFO, Shown.IN_DETAILS),
-    KEYS_EXPOSED(Severity.WARNING),
+    CONFIG_CHANGED(
+            Topic.CONFIGURATION,
+            Severity.NOTICE,
+            "An order or a new configuration is in force.",
+            "revision"),
+    CLUSTER_PAUSED(
+            Topic.CONFIGURATION,
+            Severity.WARNING,
+            "An order or a new configuration is in force, and nothing fails over.",
+            "revision"),
+    ORDER_STOPPED(
+            Topic.CONFIGURATION,
+            Severity.WARNING,
+            "A drain or a drill has stopped before its end.",
+            ""),
+    CONFIG_UNCHANGED(Topic.CONFIGURATION, Severity.INFO, "A reload found no change.", "file"),
+    CONFIG_WARNING(
+            Topic.CONFIGURATION,
+            Severity.WARNING,
+            "The file has a warning, waits, or needs a restart.",
+            ""),
+    CONFIG_REFUSED(Topic.CONFIGURATION, Severity.ERROR, "A configuration is refused.", ""),
+    CONFIG_DIFFERS(
+            Topic.CONFIGURATION,
+            Severity.WARNING,
+            "Two files differ, but have one version.",
+            "server version"),
+    CONFIG_UNCHECKED(
+            Topic.CONFIGURATION,
+            Severity.WARNING,
+            "A new configuration could not be checked on a server.",
+            "server"),
+    KEYS_CHANGED(
+            Topic.CONFIGURATION,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "This server uses other keys.",
+            ""),
+    KEYS_EXPOSED(
+            Topic.CONFIGURATION, Severity.WARNING, "Other users may have read the keys.", "file"),
 
-    // The agent.
-    AGENT_STARTED(Severity.NOTICE),
-    AGENT_STOPPING(Severity.NOTICE),
-    AGENT_STOPPED(Severity.NOTICE),
-    AGENT_ABORTED(Severity.WARNING),
-    AGENT_FAILED(Severity.ERROR),
-    HTTP_UNAVAILABLE(Severity.ERROR),
-    CERTIFICATE_EXPIRED(Severity.ERROR),
-    CERTIFICATE_EXPIRING(Severity.WARNING),
-    PROCESS_PAUSED(Severity.WARNING),
-    CLOCK_JUMPED(Severity.WARNING),
-    DISK_SLOW(Severity.WARNING),
-    FILE_FAILED(Severity.WARNING),
-    EVENTS_DROPPED(Severity.INFO, Shown.IN_DETAILS);
+    AGENT_STARTED(Topic.AGENT, Severity.NOTICE, "The agent has started.", "server version pid"),
+    AGENT_STOPPING(Topic.AGENT, Severity.NOTICE, "The agent was asked to stop.", ""),
+    AGENT_STOPPED(Topic.AGENT, Severity.NOTICE, "The agent has handed everything over.", ""),
+    AGENT_ABORTED(
+            Topic.AGENT,
+            Severity.WARNING,
+            "The agent was asked to stop again, and ends at once.",
+            ""),
+    AGENT_FAILED(Topic.AGENT, Severity.ERROR, "The agent cannot start, go on, or hand over.", ""),
+    HTTP_UNAVAILABLE(
+            Topic.AGENT,
+            Severity.ERROR,
+            "The port, a token or the certificate of `admin.http` cannot be used.",
+            ""),
+    CERTIFICATE_EXPIRED(
+            Topic.AGENT, Severity.ERROR, "The certificate of `admin.http` is not valid now.", ""),
+    CERTIFICATE_EXPIRING(
+            Topic.AGENT, Severity.WARNING, "The certificate of `admin.http` expires soon.", ""),
+    PROCESS_PAUSED(
+            Topic.AGENT, Severity.WARNING, "The agent did not run for a while.", "paused_ms"),
+    CLOCK_JUMPED(Topic.AGENT, Severity.WARNING, "The clock jumped ahead.", ""),
+    DISK_SLOW(Topic.AGENT, Severity.WARNING, "Writes to `data_dir` pile up.", ""),
+    FILE_FAILED(
+            Topic.AGENT, Severity.WARNING, "A file in `data_dir` cannot be read or written.", ""),
+    EVENTS_DROPPED(
+            Topic.AGENT,
+            Severity.INFO,
+            Shown.IN_DETAILS,
+            "More events about single data follow than the journal keeps.",
+            "");
+
+    /** Section of the reference. */
+    public enum Topic {
+        FAILOVERS("Failovers"),
+        SERVERS("Servers and quorum"),
+        AGREEMENT("Agreement"),
+        DATA("Health and data"),
+        ELECTIONS("Elections"),
+        PROGRAMS("Scripts, drivers and plugins"),
+        CONFIGURATION("Configuration and orders"),
+        AGENT("The agent");
+
+        private final String title;
+
+        Topic(String title) {
+            this.title = title;
+        }
+
+        public String title() {
+            return title;
+        }
+    }
 
     private enum Shown {
         ALWAYS,
         IN_DETAILS
     }
 
+    private final Topic topic;
     private final Severity severity;
     private final Shown shown;
+    private final String meaning;
+    private final String fields;
 
-    EventCode(Severity severity) {
-        this(severity, Shown.ALWAYS);
+    EventCode(Topic topic, Severity severity, String meaning, String fields) {
+        this(topic, severity, Shown.ALWAYS, meaning, fields);
     }
 
-    EventCode(Severity severity, Shown shown) {
+    EventCode(Topic topic, Severity severity, Shown shown, String meaning, String fields) {
+        this.topic = topic;
         this.severity = severity;
         this.shown = shown;
+        this.meaning = meaning;
+        this.fields = fields;
+    }
+
+    public Topic topic() {
+        return topic;
     }
 
     public Severity severity() {
@@ -121,6 +347,15 @@ public enum EventCode {
     /** Returns whether only {@code flip events --details} shows such events. */
     public boolean isDetail() {
         return shown == Shown.IN_DETAILS;
+    }
+
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Names of the fields that such an event may have. */
+    public List<String> fields() {
+        return Splitter.on(' ').omitEmptyStrings().splitToList(fields);
     }
 
     /** The code as JSON and logs have it. */

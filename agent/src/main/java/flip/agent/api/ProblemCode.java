@@ -158,7 +158,7 @@ public enum ProblemCode {
         return Ascii.toLowerCase(name());
     }
 
-    String remedy() {
+    public String remedy() {
         return remedy;
     }
 

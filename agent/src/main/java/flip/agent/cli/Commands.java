@@ -85,8 +85,17 @@ public final class Commands implements Runnable {
 
     /** Runs one command on the given streams, and returns the exit code. */
     public static int run(String[] given, AgentRunner agents, PrintWriter out, PrintWriter err) {
-        CommandLine line = new CommandLine(new Commands());
         String[] arguments = commandFirst(List.of(given));
+        int code = commandLine(arguments, agents, out, err).execute(arguments);
+        out.flush();
+        err.flush();
+        return code;
+    }
+
+    /** Sets up the commands that these arguments may need. Without arguments, those are all. */
+    static CommandLine commandLine(
+            String[] arguments, AgentRunner agents, PrintWriter out, PrintWriter err) {
+        CommandLine line = new CommandLine(new Commands());
         List<Object> commands = new ArrayList<>();
         Collections.addAll(
                 commands,
@@ -126,10 +135,7 @@ public final class Commands implements Runnable {
                 .setExecutionExceptionHandler(
                         (failure, command, all) -> exitCode(command, failed(failure, err)));
         addHelp(line);
-        int code = line.execute(arguments);
-        out.flush();
-        err.flush();
-        return code;
+        return line;
     }
 
     @Override

@@ -12,69 +12,71 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPoin
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
-/** Collects the metric families of one scrape. Each name gets the prefix {@code flip_}. */
+/** Collects the series of one scrape. Label values are in the order of {@link Metric#labels}. */
 final class Families {
-    private static final String PREFIX = "flip_";
+    private final Map<Metric, GaugeSnapshot.Builder> gauges = new EnumMap<>(Metric.class);
+    private final Map<Metric, CounterSnapshot.Builder> counters = new EnumMap<>(Metric.class);
+    private final Map<Metric, HistogramSnapshot.Builder> histograms = new EnumMap<>(Metric.class);
 
-    /** One family. */
-    @FunctionalInterface
-    interface Family<T> {
-        /** Adds a series. The labels are pairs of a name and a value. */
-        void add(T value, String... labels);
+    /** Adds a series to a gauge or a counter. */
+    void add(Metric metric, double value, String... labelValues) {
+        Labels labels = labels(metric, labelValues);
+        switch (metric.type()) {
+            case GAUGE ->
+                    gauges.computeIfAbsent(metric, it -> GaugeSnapshot.builder())
+                            .dataPoint(
+                                    GaugeDataPointSnapshot.builder()
+                                            .value(value)
+                                            .labels(labels)
+                                            .build());
+            case COUNTER ->
+                    counters.computeIfAbsent(metric, it -> CounterSnapshot.builder())
+                            .dataPoint(
+                                    CounterDataPointSnapshot.builder()
+                                            .value(value)
+                                            .labels(labels)
+                                            .build());
+            case HISTOGRAM -> throw new AssertionError(metric + " is a histogram");
+        }
     }
 
-    private final List<MetricSnapshot.Builder<?>> builders = new ArrayList<>();
-
-    Family<Number> gauge(String name, String help) {
-        GaugeSnapshot.Builder family = GaugeSnapshot.builder().name(PREFIX + name).help(help);
-        builders.add(family);
-        return (value, labels) ->
-                family.dataPoint(
-                        GaugeDataPointSnapshot.builder()
-                                .value(value.doubleValue())
-                                .labels(Labels.of(labels))
-                                .build());
+    /** Adds a series that is 1 or 0. */
+    void add(Metric metric, boolean value, String... labelValues) {
+        add(metric, value ? 1 : 0, labelValues);
     }
 
-    /** A gauge that is 1 or 0. */
-    Family<Boolean> flag(String name, String help) {
-        Family<Number> gauge = gauge(name, help);
-        return (value, labels) -> gauge.add(value ? 1 : 0, labels);
-    }
-
-    /** The name gets the suffix {@code _total}. */
-    Family<Number> counter(String name, String help) {
-        CounterSnapshot.Builder family = CounterSnapshot.builder().name(PREFIX + name).help(help);
-        builders.add(family);
-        return (value, labels) ->
-                family.dataPoint(
-                        CounterDataPointSnapshot.builder()
-                                .value(value.doubleValue())
-                                .labels(Labels.of(labels))
-                                .build());
-    }
-
-    Family<Latency> histogram(String name, String help) {
-        HistogramSnapshot.Builder family =
-                HistogramSnapshot.builder().name(PREFIX + name).help(help);
-        builders.add(family);
-        return (latency, labels) ->
-                family.dataPoint(
+    /** Adds a series to a histogram. */
+    void add(Metric metric, Latency latency, String... labelValues) {
+        histograms
+                .computeIfAbsent(metric, it -> HistogramSnapshot.builder())
+                .dataPoint(
                         HistogramDataPointSnapshot.builder()
                                 .classicHistogramBuckets(
                                         ClassicHistogramBuckets.of(
                                                 Latency.BOUNDS, latency.counts()))
                                 .sum(latency.sumSeconds())
-                                .labels(Labels.of(labels))
+                                .labels(labels(metric, labelValues))
                                 .build());
     }
 
     MetricSnapshots build() {
-        return new MetricSnapshots(
-                builders.stream().<MetricSnapshot>map(MetricSnapshot.Builder::build).toList());
+        MetricSnapshots.Builder all = MetricSnapshots.builder();
+        gauges.forEach((metric, family) -> all.metricSnapshot(named(metric, family)));
+        counters.forEach((metric, family) -> all.metricSnapshot(named(metric, family)));
+        histograms.forEach((metric, family) -> all.metricSnapshot(named(metric, family)));
+        return all.build();
+    }
+
+    private static MetricSnapshot named(Metric metric, MetricSnapshot.Builder<?> family) {
+        return family.name(metric.family()).help(metric.help()).build();
+    }
+
+    private static Labels labels(Metric metric, String... values) {
+        return Labels.of(metric.labels(), List.of(values));
     }
 
     /** Spells a constant as the API does. */

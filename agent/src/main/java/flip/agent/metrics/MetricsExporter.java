@@ -3,7 +3,6 @@ package flip.agent.metrics;
 import com.google.common.base.Suppliers;
 import flip.agent.api.MetricsResponse;
 import flip.agent.api.StatusReport;
-import flip.agent.metrics.Families.Family;
 import flip.agent.os.Latency;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
@@ -76,16 +75,12 @@ public final class MetricsExporter {
         Families out = new Families();
         new StatusMetrics(status, out).collect();
         moves.collect(status.systems().keySet(), out);
-        Family<Latency> scripts =
-                out.histogram("script_duration_seconds", "Runs of scripts, drivers and hooks.");
-        scripts.add(Latency.ALIVE, "verb", "alive");
-        scripts.add(Latency.DOWN, "verb", "down");
-        scripts.add(Latency.HOOK, "verb", "hook");
-        out.histogram("check_duration_seconds", "Runs of health checks.").add(Latency.CHECK);
-        out.histogram("fsync_duration_seconds", "Durable writes of the state file.")
-                .add(Latency.FSYNC);
-        out.histogram("loop_lag_seconds", "Delay of the thread that renews the lease.")
-                .add(Latency.LOOP_LAG);
+        out.add(Metric.SCRIPT_DURATION_SECONDS, Latency.ALIVE, "alive");
+        out.add(Metric.SCRIPT_DURATION_SECONDS, Latency.DOWN, "down");
+        out.add(Metric.SCRIPT_DURATION_SECONDS, Latency.HOOK, "hook");
+        out.add(Metric.CHECK_DURATION_SECONDS, Latency.CHECK);
+        out.add(Metric.FSYNC_DURATION_SECONDS, Latency.FSYNC);
+        out.add(Metric.LOOP_LAG_SECONDS, Latency.LOOP_LAG);
         return out.build();
     }
 }

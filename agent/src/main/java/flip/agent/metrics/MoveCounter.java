@@ -3,7 +3,6 @@ package flip.agent.metrics;
 import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Failover;
-import flip.agent.metrics.Families.Family;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,19 +32,14 @@ public final class MoveCounter implements Consumer<EventRecord> {
 
     /** Also adds the zeros: Prometheus sees no increase in a series that begins with 1. */
     void collect(Set<String> systems, Families out) {
-        Family<Number> moved = out.counter("moves", "Failovers and planned moves that have ended.");
-        Family<Number> gaps =
-                out.counter(
-                        "unowned_seconds", "Time without an owner, added at the end of each move.");
         for (String system : systems) {
-            gaps.add(gapMillis.getOrDefault(system, 0L) / 1e3, "system", system);
+            out.add(Metric.UNOWNED_SECONDS, gapMillis.getOrDefault(system, 0L) / 1e3, system);
             for (Failover.Cause each : Failover.Cause.values()) {
                 String cause = Families.label(each);
-                moved.add(
+                out.add(
+                        Metric.MOVES,
                         moves.getOrDefault(List.of(system, cause), 0L),
-                        "system",
                         system,
-                        "cause",
                         cause);
             }
         }

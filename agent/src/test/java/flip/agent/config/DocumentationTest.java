@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Sets;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
@@ -30,29 +29,6 @@ class DocumentationTest {
             Fixtures.text(
                     Path.of(System.getProperty("flip.repository", ".."))
                             .resolve("docs/reference/configuration.md"));
-
-    @Test
-    void everyKeyThatWorksIsDocumented() {
-        for (ConfigKeys configKeys :
-                List.of(
-                        ConfigKeys.FILE,
-                        ConfigKeys.SERVER,
-                        ConfigKeys.CLUSTER,
-                        ConfigKeys.SYSTEM,
-                        ConfigKeys.DATUM)) {
-            for (String key : configKeys.known()) {
-                assertThat(documentation)
-                        .containsPattern("`\"?" + key.replace("$", "\\$") + "\"?`");
-            }
-        }
-    }
-
-    @Test
-    void noDocumentedKeyIsUnsupported() {
-        for (String key : Sets.difference(ConfigKeys.ADMIN.later(), ConfigKeys.DATUM.known())) {
-            assertThat(documentation).doesNotContain("`" + key + "`");
-        }
-    }
 
     @Test
     void theExampleIsTheShippedFile() {

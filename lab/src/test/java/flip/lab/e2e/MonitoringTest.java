@@ -61,7 +61,7 @@ class MonitoringTest {
         // A healthy cluster.
         prometheus.awaitData("sum(flip_health{state='healthy'}) == 3");
         prometheus.awaitAlerts();
-        assertMetricsAreValidAndDocumented();
+        assertMetricsAreValid();
         dashboardQueries().forEach(prometheus::awaitData);
 
         // A lost standby.
@@ -164,7 +164,7 @@ class MonitoringTest {
                 .doesNotContain("local7.debug");
     }
 
-    private void assertMetricsAreValidAndDocumented() throws IOException {
+    private void assertMetricsAreValid() throws IOException {
         String metrics =
                 Command.run(
                         "curl",
@@ -174,7 +174,6 @@ class MonitoringTest {
                         "http://localhost/metrics");
         Command.feed(metrics, "promtool", "check", "metrics");
         assertThat(matches("# TYPE (flip_\\w+)", metrics))
-                .hasSameElementsAs(matches("`(flip_\\w+)`", read("docs/guides/monitoring.md")))
                 .containsAll(matches("(flip_\\w+)", Files.readString(PrometheusServer.RULES)));
     }
 
