@@ -1,0 +1,19 @@
+# An image of flip, from the archive of `bin/package tar`. docs/start/install.md says how to build and run it.
+FROM debian:12-slim
+
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends iproute2 nftables tini \
+    && rm -rf /var/lib/apt/lists/*
+
+# The context is the folder with the archive.
+ARG ARCHIVE=flip-1.0.0-rc1-linux-x86_64.tar.gz
+RUN --mount=type=bind,target=/dist \
+    tar -xzf "/dist/$ARCHIVE" -C /usr/local --strip-components=1 --no-overwrite-dir \
+    && mkdir /etc/flip /var/cache/flip \
+    && mkdir -m 700 /var/lib/flip \
+    && flip --version
+
+VOLUME /var/lib/flip
+# tini collects the processes that scripts leave behind. Only the agent gets the TERM, and hands over.
+ENTRYPOINT ["tini", "--", "flip"]
+CMD ["agent"]
