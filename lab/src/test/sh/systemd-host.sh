@@ -1,8 +1,9 @@
 #!/bin/sh
-# Runs systemd as process 1 of a throwaway host with flip installed, until standard input ends.
+# Runs systemd as process 1 of a throwaway host, until standard input ends.
 #
 #   systemd-host.sh SCRATCH_FOLDER
 #
+# If FLIP_DEB names a package, the host has its files. Otherwise a test can install one, with apt or rpm.
 # The host sees the files of this machine, but writes only to memory. No unit of the distribution runs.
 set -eu
 folder=$1
@@ -51,10 +52,11 @@ mount_root() {
 	mkdir upper work root
 	mount -t overlay overlay -o "lowerdir=/,upperdir=$folder/upper,workdir=$folder/work" root
 	cd root
-	for empty in dev run tmp var etc/systemd etc/default etc/flip; do
+	for empty in dev run tmp var etc/systemd etc/default; do
 		mkdir -p "$empty"
 		mount -t tmpfs -o mode=755 tmpfs "$empty"
 	done
+	rm -rf etc/flip # A mount would keep a purge from removing it.
 	mkdir var/tmp
 	cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty /dev/ptmx dev
 	# systemd would change settings of the whole kernel. Only those of the network belong to this host.
@@ -66,22 +68,35 @@ mount_root() {
 	mount -t cgroup2 cgroup2 sys/fs/cgroup
 }
 
+# Gives the host this machine's list of packages, and hides their units.
+allow_packages() {
+	mkdir -p ../dpkg-upper ../dpkg-work var/lib/dpkg var/lib/apt/lists/partial var/cache/apt/archives/partial var/log/apt
+	mount -t overlay overlay -o "lowerdir=/var/lib/dpkg,upperdir=$folder/dpkg-upper,workdir=$folder/dpkg-work" var/lib/dpkg
+	mount -t tmpfs -o mode=755 tmpfs usr/lib/systemd/system
+	rm -f usr/sbin/policy-rc.d # Images for containers have one that keeps packages from stopping services.
+}
+
 inside() {
-	home=$(cd "$(dirname "$0")/../../../.." && pwd)
 	umask 022
 	mount -t proc proc /proc
 	mount_root
-	"$home/bin/install" "$folder/root"
 	units=etc/systemd/system
 	mkdir -p $units/flip.service.d
-	cp usr/lib/systemd/system/flip.service $units
+	unit_path=/$units
+	if [ -n "${FLIP_DEB:-}" ]; then
+		dpkg-deb --extract "$FLIP_DEB" .
+		cp usr/lib/systemd/system/flip.service $units
+	else
+		allow_packages
+		unit_path=$unit_path:/usr/local/lib/systemd/system:/usr/lib/systemd/system
+	fi
 	printf '[Unit]\nDescription=nothing\n' >$units/sysinit.target
 	printf '[Service]\nStandardOutput=append:/run/flip.log\n' >$units/flip.service.d/log.conf
 	pivot_root . .
 	umount -l .
 	cd /
 	echo booting
-	exec env -i container=flip-lab SYSTEMD_UNIT_PATH=/$units \
+	exec env -i container=flip-lab SYSTEMD_UNIT_PATH=$unit_path \
 		SYSTEMD_GENERATOR_PATH=/nonexistent SYSTEMD_ENVIRONMENT_GENERATOR_PATH=/nonexistent \
 		setpriv --bounding-set=-sys_time,-sys_module,-sys_boot,-syslog,-audit_control \
 		/lib/systemd/systemd --unit=sysinit.target --log-target=null

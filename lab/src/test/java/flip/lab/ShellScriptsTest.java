@@ -27,7 +27,7 @@ class ShellScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bench", "build", "fuzz", "install", "test"})
+    @ValueSource(strings = {"bench", "build", "fuzz", "package", "test"})
     void helpSucceedsAndAWrongOptionFails(String name) {
         String script = ROOT.resolve("bin").resolve(name).toString();
 

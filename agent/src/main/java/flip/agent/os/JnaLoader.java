@@ -91,7 +91,7 @@ public final class JnaLoader {
                             + folder.resolve(FILE)
                             + " ("
                             + e.getMessage()
-                            + "): install flip again with bin/install",
+                            + "): install flip's package again",
                     e);
         }
     }
@@ -103,7 +103,7 @@ public final class JnaLoader {
                 new IOException(
                         "cannot unpack the native library, as "
                                 + parents
-                                + " are read-only, full or noexec: install flip with bin/install");
+                                + " are read-only, full or noexec: install flip's package");
         for (Path parent : parents) {
             try {
                 return unpack(library, parent);

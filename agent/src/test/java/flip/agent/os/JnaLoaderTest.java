@@ -27,6 +27,6 @@ class JnaLoaderTest {
     @Test
     void withoutAUsableFolderTheErrorHasARemedy() {
         assertThatThrownBy(() -> JnaLoader.unpack(List.of(folder.resolve("missing"))))
-                .hasMessageContainingAll("missing", "bin/install");
+                .hasMessageContainingAll("missing", "install flip's package");
     }
 }

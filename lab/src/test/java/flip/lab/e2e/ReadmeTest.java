@@ -26,8 +26,10 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsNamespaces
 class ReadmeTest {
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(5);
+
+    private static final String MAKE_PACKAGE = "bin/package deb\n";
 
     private static final Pattern BLOCK =
             Pattern.compile("```(?:sh|json)?\n(.*?)```", Pattern.DOTALL);
@@ -54,7 +56,7 @@ class ReadmeTest {
             #!/bin/sh
             server=${1#root@}
             shift
-            exec nsenter -t "$(cat "${0%/*}/$server")" -m -u -n -r -w -- sh -c "$*"
+            exec nsenter -t "$(cat "${0%/*}/$server")" -m -u -n -r -w -- env FLIP_ARCHIVE=no sh -c "$*"
             """;
 
     private static final String SCP =
@@ -69,7 +71,7 @@ class ReadmeTest {
             #!/bin/sh
             [ "$*" = 'enable --now flip' ] || exit 1
             agent=$(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/flip.service)
-            FLIP_ARCHIVE=no setsid $agent >/var/log/flip.log 2>&1 </dev/null &
+            setsid $agent >/var/log/flip.log 2>&1 </dev/null &
             """;
 
     private final Map<String, String> servers = new TreeMap<>();
@@ -132,7 +134,12 @@ class ReadmeTest {
 
     @Test
     void itsCommandsMakeAClusterThatLosesAServer() throws IOException {
-        run(block("Set it up", 0));
+        // Other tests need the same package, so it is made only once.
+        assertThat(block("Set it up", 0)).contains(MAKE_PACKAGE);
+        Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("target")).resolve("dist"),
+                Packages.deb().getParent());
+        run(block("Set it up", 0).replace(MAKE_PACKAGE, ""));
         String start = block("Set it up", 1);
         assertThat(start).endsWith("\nflip status\n");
         for (String ip : servers.values()) {

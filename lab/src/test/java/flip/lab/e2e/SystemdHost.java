@@ -12,10 +12,11 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A throwaway host for one test, with flip installed and a real systemd as process 1. */
+/** A throwaway host for one test, with a real systemd as process 1. */
 final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
     private static final Path SCRIPT = Repository.root().resolve("lab/src/test/sh/systemd-host.sh");
 
+    private final boolean hasFlip;
     private Optional<Process> started = Optional.empty();
 
     /**
@@ -23,12 +24,32 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
      */
     private long systemd;
 
+    /** A host that has the files of flip's package. */
+    SystemdHost() {
+        this(true);
+    }
+
+    private SystemdHost(boolean hasFlip) {
+        this.hasFlip = hasFlip;
+    }
+
+    /** A host on which the test installs a package itself. */
+    static SystemdHost withoutFlip() {
+        return new SystemdHost(false);
+    }
+
     @Override
     public void beforeEach(ExtensionContext test) throws IOException {
         Path folder = Repository.newScratch("systemd");
         Path log = folder.resolve("boot.log");
+        String deb = hasFlip ? Packages.deb().toString() : "";
         Process script =
-                new ProcessBuilder("sh", SCRIPT.toString(), folder.toString())
+                new ProcessBuilder(
+                                "env",
+                                "FLIP_DEB=" + deb,
+                                "sh",
+                                SCRIPT.toString(),
+                                folder.toString())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();

@@ -25,6 +25,6 @@ final class JobsCheck {
                         : Finding.warn(
                                 "jobs",
                                 "each job gets only a process group, so a detached child may be missed",
-                                "use the unit that `bin/install` brings, or let the agent write to its cgroup (version 2)"));
+                                "use the unit of flip's package, or let the agent write to its cgroup (version 2)"));
     }
 }

@@ -20,7 +20,7 @@ final class ServiceCheck {
             Pattern.compile("/(\\w[\\w:.@\\\\-]*\\.service)(?:/[^\n]*)?$");
 
     private static final String REMEDY =
-            "use the unit that `bin/install` brings, or run `flip release` whenever the agent has ended";
+            "use the unit of flip's package, or run `flip release` whenever the agent has ended";
 
     private final Optional<StatusReport> agent;
     private final SandboxCheck sandbox;

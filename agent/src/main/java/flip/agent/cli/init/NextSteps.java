@@ -1,7 +1,5 @@
 package flip.agent.cli.init;
 
-import static java.util.stream.Collectors.joining;
-
 import com.google.common.collect.ImmutableList;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.HttpSettings;
@@ -37,12 +35,11 @@ final class NextSteps {
                 cluster.servers().keySet().stream().map(id -> cluster.hosts(id).get(0)).toList();
         ImmutableList.Builder<String> lines = ImmutableList.builder();
         if (sources.isPresent()) {
-            lines.add("Install flip on each server:");
-            String hosts =
-                    ips.stream()
-                            .map(ip -> isHere.test(ip) ? " /" : " root@" + ip)
-                            .collect(joining());
-            lines.add("  " + shown(sources.get().resolve("bin/install")) + hosts);
+            lines.add(
+                    "Make a package, and install it on each server (docs/start/install.md):",
+                    "  "
+                            + shown(sources.get().resolve("bin/package"))
+                            + " deb    # or rpm, or tar");
         }
         List<String> copies = ips.stream().flatMap(ip -> copy(ip).stream()).toList();
         if (!copies.isEmpty()) {

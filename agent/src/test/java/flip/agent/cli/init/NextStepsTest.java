@@ -42,7 +42,7 @@ class NextStepsTest {
     }
 
     @Test
-    void aSourceTreeInstallsAllServers() {
+    void aSourceTreeMakesAPackageFirst() {
         NextSteps steps =
                 new NextSteps(
                         Path.of("/tmp/my file.json"),
@@ -51,7 +51,7 @@ class NextStepsTest {
 
         assertThat(steps.lines(CLUSTER))
                 .contains(
-                        "  /opt/flip/bin/install root@10.0.0.1 root@10.0.0.2 root@fd00::3",
+                        "  /opt/flip/bin/package deb    # or rpm, or tar",
                         "  scp '/tmp/my file.json' root@10.0.0.1:/etc/flip/flip.json");
     }
 }

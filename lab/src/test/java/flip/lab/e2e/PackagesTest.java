@@ -1,0 +1,220 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.Packages.NEXT_VERSION;
+import static flip.lab.e2e.Packages.VERSION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * The guides for installing and upgrading, followed with each package under a real systemd. Only
+ * {@code scp} is a stand-in, and Debian's {@code rpm} takes the place of {@code dnf}.
+ */
+@Tag("long")
+@NeedsNamespaces
+class PackagesTest {
+    private static final String FOLDER = "/run/example";
+    private static final String SCP = "#!/bin/sh\ninstall -D -m 600 -t \"/run/scp/$2\" \"$1\"";
+    private static final String AGENT = "systemctl show --value -p MainPID flip";
+
+    /** Lists what has flip in its name, but for the files of this test. */
+    private static final String TRACES =
+            """
+            find /etc /run /tmp /var /usr/bin /usr/lib /usr/local /usr/share -maxdepth 5 -iname '*flip*' \\
+                ! -path '/run/example/*' ! -path '/run/scp/*' ! -name flip.log ! -name flip.service.d | sort
+            grep flip /etc/group /etc/gshadow || true
+            ip -o address | grep 10.0.0.50 || true
+            """;
+
+    /** Notes the installed version whenever the agent has ended. */
+    private static final String RECORD_STOPS =
+            "[Service]\nExecStopPost=+/bin/sh -c 'flip --version >>/run/stops'";
+
+    @RegisterExtension private final SystemdHost web1 = SystemdHost.withoutFlip();
+    @RegisterExtension private final SystemdHost web2 = SystemdHost.withoutFlip();
+    @RegisterExtension private final SystemdHost arbiter = SystemdHost.withoutFlip();
+
+    private final List<SystemdHost> servers = List.of(web1, web2, arbiter);
+    private final Map<String, SystemdHost> byName =
+            Map.of("web1", web1, "web2", web2, "arbiter", arbiter);
+    private String tracesBefore = "";
+
+    @BeforeEach
+    void connect() {
+        byName.forEach((name, host) -> host.run("hostname " + name));
+        arbiter.run("ip link add br0 up type bridge");
+        for (int port = 1; port <= servers.size(); port++) {
+            SystemdHost host = servers.get(port - 1);
+            String cable = "ip link add eth0 netns %d type veth peer name port%d netns %d";
+            Command.run(cable.formatted(host.pid(), port, arbiter.pid()).split(" ", -1));
+            arbiter.run("ip link set port%d up master br0".formatted(port));
+            host.run("ip link set eth0 up; ip address add 10.0.0.%d/24 dev eth0".formatted(port));
+            host.write("/etc/systemd/system/flip.service.d/stops.conf", RECORD_STOPS);
+        }
+        web1.write("/usr/local/bin/scp", SCP);
+        web1.run("chmod +x /usr/local/bin/scp");
+        tracesBefore = web1.run(TRACES);
+    }
+
+    @Test
+    void theDebIsInstalledUpgradedTakenBackAndPurged() throws IOException {
+        install(".deb", Packages::deb);
+        upgrade(".deb");
+
+        guide("guides/upgrade.md").follow("Go back");
+        assertAllRun(VERSION);
+
+        remove(".deb");
+        assertThat(web1.run("nft list tables")).isEmpty();
+    }
+
+    @Test
+    void theRpmIsInstalledUpgradedAndRemoved() throws IOException {
+        install(".rpm", Packages::rpm);
+        upgrade(".rpm");
+
+        remove(".rpm");
+        assertThat(web1.run("nft list tables")).isEmpty();
+    }
+
+    @Test
+    void theArchiveRunsAClusterWithoutAnInstalledJava() throws IOException {
+        for (SystemdHost host : servers) {
+            host.run("mount -t tmpfs none /usr/lib/jvm; ! java -version");
+        }
+        install("archive", Packages::archive);
+        assertThat(web1.run("readlink /proc/$(cat /var/lib/flip/ip_driver.lock)/exe"))
+                .isEqualTo("/usr/local/lib/flip/runtime/bin/java");
+        web1.awaitSuccess("test -s /var/cache/flip/flip-helper-*.jsa");
+
+        upgrade("archive");
+        assertTheApiSpeaksTls();
+
+        remove("archive");
+    }
+
+    @Test
+    void theDebStartsOnlyAnAgentThatRanAlsoAfterAFailedUpgrade() throws IOException {
+        install(".deb", Packages::deb);
+        String next = FOLDER + "/" + Packages.deb(NEXT_VERSION).getFileName();
+        String agent = web1.run(AGENT);
+
+        // The scripts of this package are whole, but its files end in the middle.
+        web1.run("systemctl disable flip; head -c 5M " + next + " >/run/cut.deb");
+        assertThat(web1.run("! dpkg -i /run/cut.deb")).contains("Stopping flip");
+        web1.run("flip wait --healthy");
+        assertThat(web1.run(AGENT)).isNotEqualTo(agent);
+        assertAllRun(VERSION);
+
+        web1.run("systemctl stop flip; dpkg -i " + next);
+        assertThat(web1.run(AGENT)).isEqualTo("0");
+    }
+
+    @Test
+    void removingTheDebStopsTheAgentAndKeepsConfigurationAndState() throws IOException {
+        install(".deb", Packages::deb);
+
+        web1.run("apt-get remove -y flip");
+
+        web2.run("flip wait --owner 10.0.0.50 web2");
+        assertThat(web1.run("ip -o address; nft list tables; ps -e"))
+                .doesNotContain("10.0.0.50", "flip_", "java");
+        web1.run("test -s /etc/flip/flip.json; ls /var/lib/flip/*; test ! -e /usr/lib/flip");
+    }
+
+    /** Follows the guide up to a healthy cluster. */
+    private void install(String format, Function<String, Path> packageOf) throws IOException {
+        Path first = packageOf.apply(VERSION);
+        Path next = packageOf.apply(NEXT_VERSION);
+        for (SystemdHost host : servers) {
+            host.run("mkdir " + FOLDER);
+            Command.run(
+                    "cp",
+                    first.toString(),
+                    next.toString(),
+                    first.resolveSibling("SHA256SUMS").toString(),
+                    rootOf(host) + FOLDER);
+        }
+        Guide guide = guide("start/install.md");
+        guide.follow("Get a package");
+        guide.follow("Install the " + format);
+        assertThat(web1.run("systemctl show --value -p ActiveState -p UnitFileState flip").lines())
+                .containsExactlyInAnyOrder("inactive", "disabled");
+
+        guide.follow("Write the configuration");
+        for (int port = 2; port <= servers.size(); port++) {
+            Command.run(
+                    "cp",
+                    "-r",
+                    rootOf(web1) + "/run/scp/root@10.0.0." + port + ":/etc",
+                    rootOf(servers.get(port - 1)) + "/");
+        }
+        guide.follow("Start the cluster");
+        web1.awaitSuccess("ip -o address | grep 10.0.0.50");
+        assertAllRun(VERSION);
+    }
+
+    private void upgrade(String format) throws IOException {
+        String file = web1.run("cat /etc/flip/flip.json");
+
+        guide("guides/upgrade.md").follow("Upgrade the " + format);
+
+        assertAllRun(NEXT_VERSION);
+        assertThat(web1.run("cat /etc/flip/flip.json")).isEqualTo(file);
+        for (SystemdHost host : servers) {
+            assertThat(host.run("cat /run/stops"))
+                    .as("the agent has ended once, while the old files were there")
+                    .hasLineCount(1)
+                    .startsWith("flip " + VERSION);
+        }
+    }
+
+    private void remove(String format) throws IOException {
+        guide("start/install.md").follow("Remove the " + format);
+
+        assertThat(web1.run(TRACES)).isEqualTo(tracesBefore);
+        assertThat(web1.run("ps -e")).doesNotContain("java");
+    }
+
+    /** Java finds its elliptic curves as a service, so a runtime without them still starts. */
+    private void assertTheApiSpeaksTls() {
+        web1.run(
+                """
+                cd /etc/flip
+                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out tls.pem \\
+                    -subj /CN=web1 -addext subjectAltName=IP:127.0.0.1
+                sed -i 's|"port": 2280|&, "tls": {"cert_file": "/etc/flip/tls.pem", "key_file": "/etc/flip/tls.key"}|' flip.json
+                systemctl restart flip
+                flip wait --healthy --url https://127.0.0.1:2280 --ca-file tls.pem
+                """);
+    }
+
+    private void assertAllRun(String version) {
+        for (SystemdHost host : servers) {
+            assertThat(host.run("curl -fsS http://127.0.0.1:2280/metrics"))
+                    .contains("flip_build_info{version=\"" + version + "\"}", "jvm_memory");
+        }
+    }
+
+    private Guide guide(String page) throws IOException {
+        return new Guide(Files.readString(Repository.root().resolve("docs/" + page)), byName)
+                .replace("1.0.0-rc2", NEXT_VERSION)
+                .replace("1.0.0~rc2", NEXT_VERSION.replace('-', '~'))
+                .replace("x86_64", Command.run("uname", "-m").strip())
+                .replace("dnf install -y", "rpm -U --nodeps")
+                .replace("dnf remove -y", "rpm -e");
+    }
+
+    private static String rootOf(SystemdHost host) {
+        return "/proc/" + host.pid() + "/root";
+    }
+}
