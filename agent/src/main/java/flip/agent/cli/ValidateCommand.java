@@ -1,5 +1,6 @@
 package flip.agent.cli;
 
+import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
 import flip.agent.config.ConfigurationFile;
@@ -9,9 +10,11 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problem;
+import flip.agent.config.json.Problems;
 import flip.agent.os.Interfaces;
 import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptResolver;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -33,7 +36,11 @@ import picocli.CommandLine.Spec;
             "Every problem is shown at once, with its place in the file and what would be right."
         },
         exitCodeList = {"0:The configuration can be used.", "1:It cannot be used, or is unsafe."},
-        footer = {"  flip validate", "  flip validate --strict new.json"})
+        footer = {
+            "  flip validate",
+            "  flip validate --strict new.json",
+            "  flip validate --offline flip.json"
+        })
 final class ValidateCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -48,10 +55,18 @@ final class ValidateCommand implements Callable<Integer> {
             description = "Also refuse known keys that have no effect, such as a needless fence.")
     private boolean strict;
 
+    @Option(
+            names = "--offline",
+            description =
+                    "Check only the text, as in a pipeline. The key, the programs, the users and the interfaces need not be here.")
+    private boolean offline;
+
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws CliException, IOException {
+        if (offline) {
+            return checkOffline();
+        }
         ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Anyone(), strict);
-        PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         if (!readResult.problems().isEmpty()) {
             err.println(readResult.report());
@@ -64,21 +79,46 @@ final class ValidateCommand implements Callable<Integer> {
             if (missing.stream().anyMatch(Problem::isError)) {
                 return ExitCode.FAILED;
             }
-            if (!accepted.settings().unsafe().isEmpty()) {
-                err.println(file + " is unsafe: no new cluster forms with it");
-                err.flush();
-                return ExitCode.FAILED;
-            }
-
-            out.println(file + " can be used");
-            int columns = Terminal.bounded(Terminal.columns());
-            Guarantees.of(accepted.settings().clusterSpec())
-                    .sentences()
-                    .forEach(it -> out.println(Terminal.wrapped(it, columns)));
-            out.flush();
-            return 0;
+            return conclude(accepted.settings().clusterSpec(), accepted.problems(), "can be used");
         }
         return ExitCode.FAILED;
+    }
+
+    private int checkOffline() throws CliException {
+        Problems problems;
+        try {
+            problems = new Problems(file.toString(), ConfigurationFile.text(file), strict);
+        } catch (ConfigurationFile.UnreadableFileException e) {
+            throw new CliException(
+                    ExitCode.FAILED, file + ": " + e.getMessage() + ". " + e.remedy());
+        }
+        Optional<ClusterSpec> clusterSpec = ConfigurationFile.checkOffline(problems);
+        PrintWriter err = spec.commandLine().getErr();
+        problems.all().forEach(problem -> err.println(problem.report()));
+        err.flush();
+        return clusterSpec
+                .map(
+                        it ->
+                                conclude(
+                                        it,
+                                        problems.all(),
+                                        "is valid; its key and the servers are not checked"))
+                .orElse(ExitCode.FAILED);
+    }
+
+    /** Prints the verdict on a file without errors, and what the file promises. */
+    private int conclude(ClusterSpec clusterSpec, List<Problem> problems, String verdict) {
+        if (problems.stream().anyMatch(Problem::isUnsafe)) {
+            spec.commandLine().getErr().println(file + " is unsafe: no new cluster forms with it");
+            return ExitCode.FAILED;
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(file + " " + verdict);
+        int columns = Terminal.bounded(Terminal.columns());
+        Guarantees.of(clusterSpec)
+                .sentences()
+                .forEach(it -> out.println(Terminal.wrapped(it, columns)));
+        return 0;
     }
 
     private List<Problem> missing(Settings settings) throws IOException {

@@ -45,13 +45,10 @@ public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
                         fields -> {
                             ClusterConfigReader cluster = new ClusterConfigReader(fields);
                             ImmutableList<ServerEntry> servers = cluster.servers();
-                            Optional<ClusterSpec> clusterSpec = cluster.clusterSpec(servers, self);
-                            if (isNew) {
-                                AddressSystems addresses = new AddressSystems(fields, servers);
-                                addresses.check();
-                                clusterSpec.ifPresent(addresses::checkGuard);
-                                clusterSpec.ifPresent(it -> HealthTargets.check(fields, it));
-                            }
+                            Optional<ClusterSpec> clusterSpec =
+                                    isNew
+                                            ? cluster.checkedClusterSpec(servers, self)
+                                            : cluster.clusterSpec(servers, self);
                             return clusterSpec.filter(it -> !problems.hasErrors());
                         })
                 .orElseThrow(() -> new IllegalArgumentException(Problem.errors(problems.all())));

@@ -30,6 +30,7 @@ final class ClusterConfigReader {
         Problems problems = file.problems();
         Optional<Timing> timing = TimingReader.read(file);
         Optional<Long> version = file.whole("version", 0, ClusterConfig.MAX_VERSION);
+        Optional<Boolean> unused = file.flag("managed_by_file"); // Commands read it from the text.
         ImmutableSortedMap<String, SystemSpec> systems =
                 file.object()
                         .find("cluster")
@@ -63,6 +64,16 @@ final class ClusterConfigReader {
             problems.error(SourcePosition.WHOLE, String.valueOf(e.getMessage()), "");
             return Optional.empty();
         }
+    }
+
+    /** The same for a new configuration, with the checks that an agreed one has passed. */
+    Optional<ClusterSpec> checkedClusterSpec(ImmutableList<ServerEntry> servers, ServerId self) {
+        Optional<ClusterSpec> clusterSpec = clusterSpec(servers, self);
+        AddressSystems addresses = new AddressSystems(file, servers);
+        addresses.check();
+        clusterSpec.ifPresent(addresses::checkGuard);
+        clusterSpec.ifPresent(it -> HealthTargets.check(file, it));
+        return clusterSpec;
     }
 
     private Optional<Long> quorum(ImmutableList<ServerEntry> servers) {

@@ -129,6 +129,37 @@ public final class ConfigurationFile {
     }
 
     /**
+     * Checks all that the text of a file can tell by itself. It needs no key, and nothing of this
+     * host. Paths count as if the file were at {@link #DEFAULT_PATH}.
+     *
+     * @param problems has the text, and gets all problems
+     * @return the cluster's part; empty if the file has errors
+     */
+    public static Optional<ClusterSpec> checkOffline(Problems problems) {
+        return JsonParser.parse(problems)
+                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
+                .flatMap(ConfigurationFile::checkOffline)
+                .filter(it -> !problems.hasErrors());
+    }
+
+    private static Optional<ClusterSpec> checkOffline(JsonFields file) {
+        Path path = Path.of(DEFAULT_PATH);
+        LocalSettingsReader.Own own = new LocalSettingsReader(file, path).readWithoutKey();
+        ClusterConfigReader cluster = new ClusterConfigReader(file);
+        ImmutableList<ServerEntry> entries = cluster.servers();
+        List<Server> servers = entries.stream().map(ServerEntry::server).toList();
+        ServerId self =
+                LocalIdReader.read(new LocalIdSource.Anyone(), servers, file)
+                        .orElse(new ServerId("nobody"));
+        Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
+        own.http().ifPresent(it -> it.checkPort(file, servers));
+        if (clusterSpec.isPresent() && !HostSecurityCheck.isTrial(servers, own.bind())) {
+            new HostSecurityCheck(file, path).checkPrograms(own.scriptsDirs());
+        }
+        return clusterSpec.map(DocumentDraft::first);
+    }
+
+    /**
      * Reads the file of an agent that starts. If the file has errors, a member of a cluster takes
      * only its own keys from it, and keeps the configuration in force. So a typing error costs
      * neither a server nor its protection.
@@ -206,11 +237,7 @@ public final class ConfigurationFile {
         // reported.
         ServerId self =
                 found.orElse(servers.isEmpty() ? new ServerId("nobody") : servers.get(0).id());
-        Optional<ClusterSpec> clusterSpec = cluster.clusterSpec(entries, self);
-        AddressSystems addresses = new AddressSystems(file, entries);
-        addresses.check();
-        clusterSpec.ifPresent(addresses::checkGuard);
-        clusterSpec.ifPresent(it -> HealthTargets.check(file, it));
+        Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (problems.hasErrors()
                 || found.isEmpty()

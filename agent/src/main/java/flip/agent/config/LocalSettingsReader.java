@@ -52,13 +52,22 @@ final class LocalSettingsReader {
             Optional<Path> electionSocket) {}
 
     Own read() {
+        return read(new SecretsReader(file, path).read());
+    }
+
+    /** Reads all but the key, which a pipeline does not have. */
+    Own readWithoutKey() {
+        return read(Optional.empty());
+    }
+
+    private Own read(Optional<SharedSecrets> keys) {
         ScriptsDirs dirs = scriptsDirs();
         Optional<JsonFields> admin =
                 file.object()
                         .find("admin")
                         .flatMap(it -> JsonFields.of(it, ConfigKeys.ADMIN, file.problems()));
         return new Own(
-                new SecretsReader(file, path).read(),
+                keys,
                 file.choice("log_level", LEVELS).orElse(Level.INFO),
                 LogSettingsReader.read(file, folder),
                 file.path("data_dir", folder),
