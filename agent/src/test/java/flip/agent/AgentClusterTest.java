@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.Commands;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.net.FreePort;
+import flip.agent.net.KeyRing;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three agents in this process, with real sockets and disks, and scripts that leave a mark. */
 @Tag("slow")
 class AgentClusterTest {
+    private static final String TWO = "\"192.168.0.2\", \"192.168.0.1\"";
+    private static final String THREE = TWO + ", \"192.168.0.3\"";
     private static final Duration BOUND = Duration.ofSeconds(30);
 
     @TempDir private Path folder;
@@ -313,6 +317,156 @@ class AgentClusterTest {
     }
 
     @Test
+    void aReloadTellsItsOutcome() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        assertThat(order(0, "reload")).startsWith("nothing to do");
+
+        write("flip2", 1, THREE);
+        edit("\"alive\": \"up\"", "\"alive\": \"missing\"");
+        assertThat(order(1, "reload")).contains("is refused by flip", "missing");
+        edit("\"type\"", "\"typo\"");
+        assertThat(order(1, "reload")).contains("has errors", "typo");
+
+        write("flip2", 1, THREE);
+        edit("\"quorum\"", "\"log_level\": \"error\", \"quorum\"");
+        assertThat(order(0, "reload --dry-run")).contains("+ cluster.system.ip.data[192.168.0.3]");
+        assertThat(report("flip2").configurationVersion()).isZero();
+        assertThat(order(0, "reload"))
+                .contains("is in force", "restart this agent for the new log_level");
+        assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
+        awaitHealthy("flip2");
+    }
+
+    @Test
+    void thePreviousFileIsAppliedWithoutCountingAndGetsOneAnswerUntilThen() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        write("flip2", 5, THREE);
+        order(0, "reload");
+        assertThat(order(0, "config --diff")).contains("has the configuration in force");
+
+        write("flip2", 0, TWO);
+        assertThat(order(1, "reload")).contains("`version` is not above 5", "flip apply");
+        List<Problem> afterReload = report("flip2").problems();
+        assertThat(afterReload).extracting(Problem::code).containsExactly(ProblemCode.CONFIG_DRIFT);
+        stop("flip2");
+        start("flip2");
+        order(0, "wait --ready");
+        await().atMost(BOUND)
+                .untilAsserted(() -> assertThat(report("flip2").problems()).isEqualTo(afterReload));
+        assertThat(order(1, "config --diff")).contains("- cluster.system.ip.data[192.168.0.3]");
+
+        order(0, "apply --yes " + file("flip2"));
+
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+        awaitHealthy("flip", "flip1", "flip2");
+        order(0, "config --diff");
+        assertThat(order(0, "apply --yes " + file("flip2"))).startsWith("nothing to do");
+        Files.writeString(file("flip2"), "{");
+        order(2, "config --diff");
+    }
+
+    @Test
+    void aChangeByCommandIsUndoneOnlyOnPurpose() {
+        String apply = "apply --yes " + file("flip2");
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        order(0, "data add ip 192.168.0.3");
+        assertThat(order(1, "reload")).contains("is older than the configuration in force");
+        awaitHealthy("flip2");
+
+        for (int play = 0; play < 2; play++) {
+            write("flip2", 9, TWO);
+            assertThat(order(1, "reload"))
+                    .contains("is stale", "192.168.0.3", "flip apply --force");
+            assertThat(order(1, apply)).contains("made by command", "192.168.0.3", "--force");
+            order(0, "config --save");
+            order(0, "reload");
+        }
+        assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
+
+        // Once the deployed file has had the address, a later one may remove it.
+        write("flip2", 0, THREE);
+        order(0, apply);
+        write("flip2", 0, TWO);
+        order(0, apply);
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+
+        // Another file than the server's own is a command, too.
+        write("elsewhere", 0, THREE);
+        order(0, "apply --yes " + file("elsewhere"));
+        order(1, apply);
+        order(0, apply + " --force");
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+    }
+
+    @Test
+    void aClusterThatIsManagedByFileTakesOnlyOrdersAndItsOwnFile() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        edit("\"quorum\"", "\"managed_by_file\": true, \"quorum\"");
+        order(0, "apply --yes " + file("flip2"));
+        write("elsewhere", 0, THREE);
+
+        for (String command :
+                List.of(
+                        "data add ip 192.168.0.3",
+                        "server remove flip --yes",
+                        "apply --yes --force " + file("elsewhere"))) {
+            assertThat(order(1, command)).contains("managed_by_file");
+        }
+        order(0, "move 192.168.0.1 flip");
+        order(0, "drain flip2");
+        assertThat(order(2, "wait --ready --timeout 0s")).contains("flip2 is drained");
+
+        write("flip2", 0, THREE);
+        order(0, "apply --yes " + file("flip2"));
+        order(0, "data remove ip 192.168.0.3");
+    }
+
+    @Test
+    void theNextKeyComesFromAFile() throws IOException {
+        String secret = "the next key, from a vault";
+        Path key = Files.writeString(folder.resolve("next.key"), "short\n");
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        assertThat(order(1, "key add --key-file " + key)).contains("can be guessed");
+
+        Files.writeString(key, secret + "\n");
+
+        assertThat(order(0, "key add --key-file " + key))
+                .contains(KeyRing.id(secret))
+                .doesNotContain(secret);
+        assertThat(folder.resolve("flip/data/keys")).content().contains('"' + secret + '"');
+        assertThat(order(0, "key add --key-file " + key)).startsWith("nothing to do");
+    }
+
+    @Test
+    void aServerIsNotReadyWhileItCannotAcquireItsData() throws IOException {
+        startAll();
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+        stop("flip1");
+        assertThat(order(0, "wait --ready")).contains("flip2 is ready");
+        script("up", "test $FLIP_SERVER = flip && touch '" + folder + "/held/flip-'$1");
+        start("flip1");
+
+        await().atMost(BOUND)
+                .until(
+                        () ->
+                                report("flip").problems().stream()
+                                        .anyMatch(it -> it.code() == ProblemCode.EXCLUDED));
+
+        assertThat(order("flip1", 2, "wait --ready --timeout 0s", new StringWriter()))
+                .contains("192.168.0.1");
+    }
+
+    /** Edits the file of the arbiter. */
+    private void edit(String old, String replacement) throws IOException {
+        Files.writeString(file("flip2"), Files.readString(file("flip2")).replace(old, replacement));
+    }
+
+    @Test
     void aRemovalThatCostsRedundancyAsksFirst() {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");
@@ -419,10 +573,14 @@ class AgentClusterTest {
 
     /** Runs a command on the arbiter. Returns its output, with its progress and errors. */
     private String order(int exitCode, String line, StringWriter output) {
+        return order("flip2", exitCode, line, output);
+    }
+
+    private String order(String server, int exitCode, String line, StringWriter output) {
         PrintWriter both = new PrintWriter(output);
         int code =
                 Commands.run(
-                        (line + " -s " + socket("flip2")).split(" "),
+                        (line + " -s " + socket(server)).split(" "),
                         (config, named) -> 0,
                         both,
                         both);

@@ -5,10 +5,12 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.ManualChanges;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a server proposes its configuration file. A file that was edited from an old copy
@@ -24,8 +26,11 @@ public final class ConfigFilePolicy {
     /** The file has the configuration in force. */
     public record Unchanged() implements Decision {}
 
-    /** The file differs, but its version is not higher. A server may start with such a file. */
+    /** The file only lacks later changes. That is usual after a command. */
     public record Outdated() implements Decision {}
+
+    /** The file has edits of these paths, which have no effect: its version is not higher. */
+    public record Ignored(ImmutableList<String> edited) implements Decision {}
 
     /** The file is newer, but would take back later changes of these paths: refuse it. */
     public record Stale(ImmutableList<String> reverted) implements Decision {}
@@ -52,7 +57,7 @@ public final class ConfigFilePolicy {
      */
     public Decision decide(ClusterSpec file, ClusterSpec inForce, Optional<String> base) {
         if (!isNewer(file, inForce)) {
-            return isSame(file, inForce) ? new Unchanged() : new Outdated();
+            return isSame(file, inForce) ? new Unchanged() : decideOlder(file, inForce, base);
         }
         // Without a base, a file that was not newer at the start counts. Any other may only add.
         Map<String, String> old =
@@ -61,13 +66,34 @@ public final class ConfigFilePolicy {
                         .orElse(ImmutableMap.of());
         Map<String, String> present = values(inForce);
         Map<String, String> wanted = values(file);
+        ManualChanges manual = inForce.revision().manualChanges();
         ImmutableList<String> reverted =
-                Sets.union(old.keySet(), present.keySet()).stream()
-                        .filter(path -> !Objects.equals(old.get(path), present.get(path)))
-                        .filter(path -> Objects.equals(old.get(path), wanted.get(path)))
-                        .sorted()
+                differences(present, wanted)
+                        .filter(path -> manual.contains(path) || isEqual(old, wanted, path))
                         .collect(ImmutableList.toImmutableList());
         return reverted.isEmpty() ? new Propose() : new Stale(reverted);
+    }
+
+    /** The start counts for nothing here, so that a reload and a restart get the same answer. */
+    private Decision decideOlder(ClusterSpec file, ClusterSpec inForce, Optional<String> base) {
+        Map<String, String> wanted = values(file);
+        Map<String, String> old = base.map(parser).orElse(wanted);
+        ImmutableList<String> edited =
+                differences(values(inForce), wanted)
+                        .filter(path -> !isEqual(old, wanted, path))
+                        .collect(ImmutableList.toImmutableList());
+        return edited.isEmpty() ? new Outdated() : new Ignored(edited);
+    }
+
+    private static Stream<String> differences(Map<String, String> one, Map<String, String> other) {
+        return Sets.union(one.keySet(), other.keySet()).stream()
+                .filter(path -> !isEqual(one, other, path))
+                .sorted();
+    }
+
+    private static boolean isEqual(
+            Map<String, String> one, Map<String, String> other, String path) {
+        return Objects.equals(one.get(path), other.get(path));
     }
 
     /** Returns whether a file has the configuration in force, which then becomes its base. */

@@ -59,8 +59,15 @@ public sealed interface AdminCommand {
     /** Moves a datum to its stand-in and back. Only a dry run may lack the datum. */
     record Drill(String system, String datum) implements Order {}
 
-    /** Replaces the configuration with this text. */
-    record Apply(String configuration) implements AdminCommand {}
+    /**
+     * Replaces the configuration with this text.
+     *
+     * @param force whether it may undo changes that commands have made
+     */
+    record Apply(String configuration, boolean force) implements AdminCommand {}
+
+    /** Has the agent read its own file again. */
+    record Reload() implements AdminCommand {}
 
     /** Adds a server. Without systems it carries all, unless it is an arbiter. */
     record AddServer(
@@ -76,8 +83,17 @@ public sealed interface AdminCommand {
     /** Removes data from a system. */
     record RemoveData(String system, List<String> data) implements AdminCommand {}
 
-    /** Makes a key that all servers accept. */
-    record AddKey() implements KeyChange {
+    /**
+     * Has all servers accept one more key.
+     *
+     * @param secret the key itself; empty for a random one
+     */
+    record AddKey(String secret) implements KeyChange {
+        @Override
+        public String toString() {
+            return "AddKey"; // Never the secret.
+        }
+
         @Override
         public List<String> without() {
             return List.of();

@@ -14,6 +14,7 @@ import flip.agent.api.AdminCommand.Drill;
 import flip.agent.api.AdminCommand.Failback;
 import flip.agent.api.AdminCommand.Move;
 import flip.agent.api.AdminCommand.Pause;
+import flip.agent.api.AdminCommand.Reload;
 import flip.agent.api.AdminCommand.RemoveData;
 import flip.agent.api.AdminCommand.RemoveKey;
 import flip.agent.api.AdminCommand.RemoveServer;
@@ -88,7 +89,11 @@ public record CommandRequest(
                             "drill",
                             Drill.class,
                             it -> new Drill(it.optional("system"), it.optional("datum"))),
-                    new Syntax<>("apply", Apply.class, it -> new Apply(it.text("configuration"))),
+                    new Syntax<>(
+                            "apply",
+                            Apply.class,
+                            it -> new Apply(it.text("configuration"), it.flag("force"))),
+                    new Syntax<>("reload", Reload.class, it -> new Reload()),
                     new Syntax<>(
                             "server add",
                             AddServer.class,
@@ -111,7 +116,7 @@ public record CommandRequest(
                             "data remove",
                             RemoveData.class,
                             it -> new RemoveData(it.text("system"), it.list("data"))),
-                    new Syntax<>("key add", AddKey.class, it -> new AddKey()),
+                    new Syntax<>("key add", AddKey.class, it -> new AddKey(it.optional("secret"))),
                     new Syntax<>(
                             "key use",
                             UseKey.class,

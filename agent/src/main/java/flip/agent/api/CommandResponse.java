@@ -12,6 +12,7 @@ import java.util.List;
  * @param differences a line for each value of the configuration that changes
  * @param moves data that get other owners
  * @param warnings protection that the change takes away
+ * @param restartNeeded after a reload: changed keys of this server that count only after a restart
  * @param complete false if the cluster has agreed, and some server has not acted on that yet
  * @param operation id under which the agent goes on with the command; empty in a final answer
  */
@@ -23,6 +24,7 @@ public record CommandResponse(
         List<String> differences,
         List<Moved> moves,
         List<String> warnings,
+        List<String> restartNeeded,
         boolean complete,
         String operation) {
     /** A quorum has the change on its disks. */
@@ -37,12 +39,30 @@ public record CommandResponse(
     /** The same answer, for a command that has not got further than the message says. */
     public CommandResponse incomplete(String why) {
         return new CommandResponse(
-                outcome, revision, why, undo, differences, moves, warnings, false, operation);
+                outcome,
+                revision,
+                why,
+                undo,
+                differences,
+                moves,
+                warnings,
+                restartNeeded,
+                false,
+                operation);
     }
 
     public CommandResponse withOperation(String id) {
         return new CommandResponse(
-                outcome, revision, message, undo, differences, moves, warnings, complete, id);
+                outcome,
+                revision,
+                message,
+                undo,
+                differences,
+                moves,
+                warnings,
+                restartNeeded,
+                complete,
+                id);
     }
 
     /** One datum, with its owners before and after. Either list may be empty. */

@@ -116,10 +116,10 @@ public enum ProblemCode {
     // Configuration and keys.
     CONFIG_DRIFT(
             Severity.ERROR,
-            "Raise `version` in that file, or drop its changes with `flip config --save`. Then reload that agent."),
+            "`flip config --diff` there shows the differences. Put the file in force with `flip apply`, or drop its changes with `flip config --save` and `flip reload`."),
     CONFIG_REFUSED(
             Severity.ERROR,
-            "Correct the file, check it with `flip validate`, and reload the agent."),
+            "Correct the file, check it with `flip validate`, and run `flip reload`."),
     CONFIG_UNSAFE(Severity.ERROR, "Correct the setting, and restart the agent."),
     CONFIG_WARNING(Severity.WARNING, "Correct the file. `flip validate` shows the line."),
     RESTART_NEEDED(Severity.ERROR, "Restart this agent."),

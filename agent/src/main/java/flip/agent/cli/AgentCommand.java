@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs the agent of this server in the foreground.",
             "TERM and INT stop it: it hands over what it holds, and leaves. A second signal, at least"
-                    + " a second later, ends it at once. HUP has it read its file again; a file with a"
-                    + " higher `version` is proposed to the other servers."
+                    + " a second later, ends it at once. HUP has it read its file again, as"
+                    + " `flip reload` does."
         },
         exitCodeList = {
             "0:The agent handed everything over, and left.",

@@ -39,6 +39,11 @@ public final class ConfigDifferences {
                 .toList();
     }
 
+    /** The path of each value that is added, removed or changed. The version does not count. */
+    public static List<String> paths(String before, String after) {
+        return List.copyOf(differing(settings(before), settings(after)));
+    }
+
     private static String line(String path, Map<String, String> old, Map<String, String> now) {
         if (old.containsKey(path) && now.containsKey(path)) {
             return "~ " + path + ": " + old.get(path) + " -> " + now.get(path);

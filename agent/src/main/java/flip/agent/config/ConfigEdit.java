@@ -40,6 +40,11 @@ public final class ConfigEdit {
         return GSON.toJson(root) + "\n";
     }
 
+    /** Returns whether only a server's own file may change the configuration. */
+    public boolean isManagedByFile() {
+        return new JsonPrimitive(true).equals(root.get("managed_by_file"));
+    }
+
     public ConfigEdit version(long version) {
         root.addProperty("version", version);
         return this;

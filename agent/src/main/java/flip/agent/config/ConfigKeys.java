@@ -37,6 +37,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             ImmutableSortedSet.of(
                     "profile",
                     "version",
+                    "managed_by_file",
                     "quorum",
                     "gossip_interval",
                     "ping_per_interval",

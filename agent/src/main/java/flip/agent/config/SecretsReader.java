@@ -7,9 +7,7 @@ import flip.agent.config.json.SourcePosition;
 import flip.agent.os.FileAccess;
 import flip.agent.os.ShellQuoting;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +17,6 @@ import java.util.stream.Stream;
 
 /** Reads the shared secrets: {@code key}, {@code key_file} or {@code keys}. */
 final class SecretsReader {
-    private static final int MAX_FILE_BYTES = 4096;
     private static final String REMEDY = "`flip keygen` makes a good one.";
     private static final String ORDER = "The first one encrypts, and all decrypt.";
 
@@ -120,31 +117,15 @@ final class SecretsReader {
     }
 
     private Optional<SharedSecrets> fromFile(Path keyFile) {
-        String fault;
-        try {
-
-            if (Files.exists(keyFile) && !Files.isRegularFile(keyFile)) {
-                fault = "is not a file";
-
-            } else if (Files.size(keyFile) > MAX_FILE_BYTES) {
-                fault = "has more than " + MAX_FILE_BYTES + " bytes";
-            } else {
-                List<String> lines = Files.readString(keyFile).lines().toList();
-                if (lines.isEmpty() || lines.get(0).isEmpty()) {
-                    fault = lines.isEmpty() ? "is empty" : "begins with an empty line";
-                } else if (lines.stream().skip(1).allMatch(String::isBlank)) {
-                    checkAccess(keyFile, "key_file", true);
-                    return Optional.of(checked(lines.get(0), file.place("key_file")));
-                } else {
-                    fault = "has more than one line";
-                }
+        String fault = "is not a file";
+        if (!Files.exists(keyFile) || Files.isRegularFile(keyFile)) {
+            try {
+                String key = SharedSecrets.read(keyFile);
+                checkAccess(keyFile, "key_file", true);
+                return Optional.of(checked(key, file.place("key_file")));
+            } catch (IOException e) {
+                fault = String.valueOf(e.getMessage());
             }
-        } catch (NoSuchFileException e) {
-            fault = "does not exist";
-        } catch (CharacterCodingException e) {
-            fault = "is not UTF-8 text";
-        } catch (IOException e) {
-            fault = "cannot be read: " + e.getMessage();
         }
         file.refuse(
                 "key_file",

@@ -39,6 +39,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.RollingDrain;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -61,6 +62,7 @@ final class ChangeFactory {
     private final HostValidator host;
     private final ClusterValidator validator;
     private final ClusterKeys keys;
+    private final LocalConfigFile ownFile;
     private final DocumentDraft draft;
 
     ChangeFactory(
@@ -69,13 +71,15 @@ final class ChangeFactory {
             String author,
             HostValidator host,
             ClusterValidator validator,
-            ClusterKeys keys) {
+            ClusterKeys keys,
+            LocalConfigFile ownFile) {
         this.request = request;
         this.agreed = agreed;
         this.author = author;
         this.host = host;
         this.validator = validator;
         this.keys = keys;
+        this.ownFile = ownFile;
         draft = new DocumentDraft(agreed.clusterSpec(), agreed.view());
     }
 
@@ -107,8 +111,8 @@ final class ChangeFactory {
             return data(it.system(), it.data(), true);
         } else if (command instanceof RemoveData it) {
             return data(it.system(), it.data(), false);
-        } else if (command instanceof AddKey) {
-            return keys.add(request.dryRun(), agreed, draft);
+        } else if (command instanceof AddKey it) {
+            return keys.add(it, request.dryRun(), agreed, draft);
         } else if (command instanceof UseKey it) {
             return keys.use(it, agreed, draft);
         } else if (command instanceof RemoveKey it) {
@@ -119,15 +123,63 @@ final class ChangeFactory {
 
     // The configuration.
 
+    /** This server's own file is a deployment. Any other text is a change by command. */
     private PlannedChange apply(Apply command) {
         ClusterSpec file = checked("the configuration", command.configuration());
-        ConfigEdit edit = new ConfigEdit(file.configuration().text());
-        return configure(
-                edit,
-                file.configuration().version(),
-                "the configuration is replaced",
-                host.undoByFile(agreed.revision()),
-                "");
+        String text = file.configuration().text();
+        boolean isOwnFile = ownFile.hasOnDisk(text);
+        List<String> paths = ConfigDifferences.paths(agreed.text(), text);
+        List<String> undone =
+                paths.stream()
+                        .filter(agreed.clusterSpec().revision().manualChanges()::contains)
+                        .toList();
+        List<String> warnings = new ArrayList<>();
+        if (!isOwnFile && !paths.isEmpty()) {
+            if (request.dryRun()) { // A pipeline may try its file before it installs it.
+                whyNoCommands().ifPresent(warnings::add);
+            } else {
+                requireCommandsAllowed();
+            }
+        }
+        if (!undone.isEmpty()) {
+            String warning =
+                    "the file undoes changes that were made by command: "
+                            + ConfigDifferences.sentence(undone);
+            if (!command.force()) {
+                throw new IllegalArgumentException(
+                        warning
+                                + ". Add them to the file; `flip config --diff FILE` shows them. To undo them, add --force");
+            }
+            warnings.add(warning);
+        }
+        ClusterSpec next = validated(new ConfigEdit(text), file.configuration().version());
+        return new PlannedChange(
+                isOwnFile ? draft.configure(next) : draft.configureManually(next, paths),
+                paths.isEmpty()
+                        ? "the file has the changes that were made by command"
+                        : "the configuration is replaced",
+                paths.isEmpty() || new ConfigEdit(text).isManagedByFile()
+                        ? ""
+                        : host.undoByFile(agreed.revision()),
+                "",
+                ConfigDifferences.lines(agreed.text(), text),
+                warnings);
+    }
+
+    private Optional<String> whyNoCommands() {
+        return edit().isManagedByFile()
+                ? Optional.of(
+                        "this cluster has \"managed_by_file\": true. Change the file at its source, install it as %s, and run `%s`"
+                                .formatted(
+                                        ownFile.path(), flip("apply", ownFile.path().toString())))
+                : Optional.empty();
+    }
+
+    private void requireCommandsAllowed() {
+        Optional<String> why = whyNoCommands();
+        if (why.isPresent()) {
+            throw new IllegalArgumentException(why.get());
+        }
     }
 
     private PlannedChange addServer(AddServer command) {
@@ -165,7 +217,6 @@ final class ChangeFactory {
                         + " to it, without an `id` or a `bind`";
         return configure(
                 inField("address", () -> edit().addServer(id, command.address(), systems, votes)),
-                0,
                 id + " is added",
                 flip(SERVER, "remove", id),
                 hint);
@@ -175,7 +226,6 @@ final class ChangeFactory {
         PlannedChange change =
                 configure(
                         edit().removeServer(id),
-                        0,
                         id + " is removed",
                         host.undoByFile(agreed.revision()),
                         "Stop its agent, if that runs");
@@ -198,10 +248,9 @@ final class ChangeFactory {
                         Stream.concat(Stream.of("data", "remove", system), data.stream())
                                 .toArray(String[]::new));
         return adds
-                ? configure(edit().addData(system, data), 0, what + "added to " + system, undo, "")
+                ? configure(edit().addData(system, data), what + "added to " + system, undo, "")
                 : configure(
                         inField(DATA, () -> edit().removeData(system, data)),
-                        0,
                         what + "removed from " + system,
                         host.undoByFile(agreed.revision()),
                         "");
@@ -228,8 +277,20 @@ final class ChangeFactory {
         return new ConfigEdit(agreed.text());
     }
 
-    private PlannedChange configure(
-            ConfigEdit edit, long leastVersion, String summary, String undo, String hint) {
+    private PlannedChange configure(ConfigEdit edit, String summary, String undo, String hint) {
+        requireCommandsAllowed();
+        ClusterSpec next = validated(edit, 0);
+        String text = next.configuration().text();
+        return new PlannedChange(
+                draft.configureManually(next, ConfigDifferences.paths(agreed.text(), text)),
+                summary,
+                undo,
+                hint,
+                ConfigDifferences.lines(agreed.text(), text));
+    }
+
+    /** Gives a configuration its version, and has all servers check it. */
+    private ClusterSpec validated(ConfigEdit edit, long leastVersion) {
         long version = Math.max(agreed.fileVersion() + 1, leastVersion);
         ClusterSpec next = checked("the new configuration", edit.version(version).text());
         validator
@@ -238,9 +299,7 @@ final class ChangeFactory {
                         why -> {
                             throw new IllegalArgumentException("the new configuration " + why);
                         });
-        List<String> differences =
-                ConfigDifferences.lines(agreed.text(), next.configuration().text());
-        return new PlannedChange(draft.configure(next), summary, undo, hint, differences);
+        return next;
     }
 
     /** Checks a text that the operator has not seen, so an error names no line. */

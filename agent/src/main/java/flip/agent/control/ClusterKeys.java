@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import flip.agent.api.AdminCommand.AddKey;
 import flip.agent.api.AdminCommand.KeyChange;
 import flip.agent.api.AdminCommand.RemoveKey;
 import flip.agent.api.AdminCommand.UseKey;
@@ -165,10 +166,16 @@ public final class ClusterKeys implements KeyService {
                 .withRemedy("Use another key, and run `" + flip(KEY, "remove", id) + "`.");
     }
 
-    /** Takes the keys of a file that was read again. Returns whether a restart would use them. */
-    boolean fileHas(SharedSecrets keys) {
+    /** Takes the keys of a file that was read again. */
+    void fileHas(SharedSecrets keys) {
         configured = keys.values();
-        return !isStored;
+    }
+
+    /**
+     * Returns whether a restart would use the keys in {@code data_dir}, and not those of the file.
+     */
+    boolean isStored() {
+        return isStored;
     }
 
     /** Says so if a server with this file alone would use other keys than the cluster. */
@@ -285,14 +292,24 @@ public final class ClusterKeys implements KeyService {
         return named.isEmpty() ? ids(secrets) : named;
     }
 
-    PlannedChange add(boolean dryRun, Agreed agreed, DocumentDraft draft) {
-
+    PlannedChange add(AddKey request, boolean dryRun, Agreed agreed, DocumentDraft draft) {
+        String secret = request.secret().isEmpty() ? SharedSecrets.random() : request.secret();
+        Optional<String> fault =
+                secret.length() > SharedSecrets.MAX_FILE_BYTES
+                        ? Optional.of("is too long")
+                        : SharedSecrets.weakness(secret).map(why -> why + ", and can be guessed");
+        if (fault.isPresent()) {
+            throw new BadRequestException(
+                    "secret", "this key " + fault.get() + ": `flip keygen` makes a good one");
+        }
+        String id = KeyRing.id(secret);
+        if (inForce(agreed).contains(id)) {
+            return new PlannedChange(draft, "key " + id + " is accepted already", "");
+        }
         if (inForce(agreed).size() >= SharedSecrets.MAX_KEYS) {
             throw new IllegalArgumentException(
                     "a cluster has at most " + SharedSecrets.MAX_KEYS + " keys: remove one first");
         }
-        String secret = SharedSecrets.random();
-        String id = KeyRing.id(secret);
         if (!dryRun) {
             fresh.add(secret); // An earlier one stays: its proposal may still win.
             if (fresh.size() > SharedSecrets.MAX_KEYS) {

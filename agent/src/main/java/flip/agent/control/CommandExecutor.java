@@ -8,6 +8,7 @@ import flip.agent.api.AdminCommand.Drain;
 import flip.agent.api.AdminCommand.Drill;
 import flip.agent.api.AdminCommand.Failback;
 import flip.agent.api.AdminCommand.KeyChange;
+import flip.agent.api.AdminCommand.Reload;
 import flip.agent.api.AdminCommand.RemoveServer;
 import flip.agent.api.AdminCommand.Resume;
 import flip.agent.api.BadRequestException;
@@ -56,7 +57,8 @@ public final class CommandExecutor {
     private final ClusterValidator validator;
     private final ClusterKeys keys;
     private final ConfigReconciler configReconciler;
-    private final Path file;
+    private final ConfigReloader configReloader;
+    private final LocalConfigFile ownFile;
     private final HandoverMonitor monitor;
 
     /**
@@ -74,20 +76,19 @@ public final class CommandExecutor {
             ClusterAccess cluster,
             ClusterKeys keys,
             Duration arrivalTimeout) {
-        this.file = file;
+        ownFile = new LocalConfigFile(file, host.settings());
         this.host = host;
         this.keys = keys;
         monitor = new HandoverMonitor(cluster, arrivalTimeout);
         proposals = new ProposalSubmitter(cluster);
         validator = new ClusterValidator(host, cluster);
-        configReconciler =
-                new ConfigReconciler(
-                        new LocalConfigFile(file, host.settings()),
-                        host,
-                        validator,
-                        cluster,
-                        proposals,
-                        keys);
+        configReconciler = new ConfigReconciler(ownFile, host, validator, cluster, proposals, keys);
+        configReloader = new ConfigReloader(file, host.settings(), configReconciler);
+    }
+
+    /** Reader of this server's file. */
+    public ConfigReloader configReloader() {
+        return configReloader;
     }
 
     /** Maker of the changes that no command asks for. */
@@ -107,7 +108,7 @@ public final class CommandExecutor {
                 agreed.revision(),
                 clusterSpec.revision().summary().isEmpty() ? "" : clusterSpec.revision().sentence(),
                 host.self().value(),
-                file.toAbsolutePath().toString(),
+                ownFile.path().toAbsolutePath().toString(),
                 new ConfigEdit(agreed.text()).json(),
                 ConfigReport.sentences(
                         clusterSpec.revision().constraints(), clusterSpec.systems().values()));
@@ -195,6 +196,9 @@ public final class CommandExecutor {
         }
 
         CommandResponse run() {
+            if (command instanceof Reload) {
+                return reload();
+            }
             Agreed agreed = proposals.agreed();
             if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {
                 throw proposals.overtaken(agreed);
@@ -211,8 +215,20 @@ public final class CommandExecutor {
             return carryOut(agreed, List.of());
         }
 
+        /** Unlike other commands, a reload needs no quorum unless the file changes something. */
+        private CommandResponse reload() {
+            if (request.revision().isPresent()) {
+                throw new BadRequestException("revision", "a reload takes no revision");
+            }
+            ConfigReloader.Result result = configReloader.reloadAndWait(request.dryRun());
+            ConfigReconciler.FileChange it = result.change();
+            return respond(
+                    it.before(), it.change(), it.handover(), List.of(), result.restartNeeded());
+        }
+
         private PlannedChange plan(Agreed agreed) {
-            return new ChangeFactory(request, agreed, author, host, validator, keys).make();
+            return new ChangeFactory(request, agreed, author, host, validator, keys, ownFile)
+                    .make();
         }
 
         /** Makes the next document, or refuses it. */
@@ -244,18 +260,29 @@ public final class CommandExecutor {
         private CommandResponse carryOut(Agreed agreed, List<Move> earlier) {
             PlannedChange change = plan(agreed);
             Handover handover = check(agreed, change);
+            if (!change.isEmpty() && !request.dryRun()) {
+                proposals.propose(agreed, handover.document());
+            }
+            return respond(agreed, change, handover, earlier, List.of());
+        }
+
+        /** Answers for a change that is agreed or previewed, after a wait for the servers. */
+        private CommandResponse respond(
+                Agreed agreed,
+                PlannedChange change,
+                Handover handover,
+                List<Move> earlier,
+                List<String> restartNeeded) {
             ClusterSpec next = handover.document();
             List<Move> moves = Stream.concat(earlier.stream(), handover.moves().stream()).toList();
             boolean proposes = !change.isEmpty() && !request.dryRun();
-            if (proposes) {
-                proposals.propose(agreed, next);
-            }
             String summary =
                     change.isEmpty() && command instanceof Apply
                             ? "this configuration is in force"
                             : change.summary();
             String advice = proposes ? advice(change, next) : "";
-            List<String> warnings = new ArrayList<>(Redundancy.losses(agreed.clusterSpec(), next));
+            List<String> warnings = new ArrayList<>(change.warnings());
+            warnings.addAll(Redundancy.losses(agreed.clusterSpec(), next));
             warnings.addAll(MoveText.restartWarnings(moves, agreed.clusterSpec(), next));
             warnings.addAll(MoveText.followerWarnings(moves, agreed.clusterSpec(), next));
             CommandResponse answer =
@@ -263,7 +290,7 @@ public final class CommandExecutor {
                             change.isEmpty()
                                     ? CommandResponse.UNCHANGED
                                     : proposes ? CommandResponse.DONE : CommandResponse.PREVIEW,
-                            proposes ? next.configuration().version() : agreed.revision(),
+                            request.dryRun() ? agreed.revision() : next.configuration().version(),
                             change.isEmpty()
                                     ? "nothing to do: " + summary
                                     : message(summary, moves, next) + advice,
@@ -271,9 +298,10 @@ public final class CommandExecutor {
                             change.differences(),
                             MoveText.moved(moves, next),
                             warnings,
+                            restartNeeded,
                             true,
                             "");
-            if (request.dryRun()) {
+            if (request.dryRun() || (command instanceof Reload && change.isEmpty())) {
                 return answer;
             }
             // A command with nothing to do waits, too: its first run may still be incomplete.

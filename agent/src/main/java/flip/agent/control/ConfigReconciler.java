@@ -7,13 +7,16 @@ import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.SharedSecrets;
+import flip.agent.os.ShellQuoting;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.View;
 import flip.systems.ConfigFilePolicy;
 import flip.systems.ConstraintTimers;
+import flip.systems.Handover;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Document;
@@ -42,14 +45,44 @@ public final class ConfigReconciler implements AutoCloseable {
     /** Longest pause while the file is behind. */
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
+    private static final String CORRECT_IT = "Correct that, and run `flip reload` again.";
+
     private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
     /**
      * A file that waits to be proposed.
      *
      * @param mayWait whether it waits for a quorum, as at the start. A reload does not
+     * @param result for the operator who waits; fails with a {@link CommandException}
      */
-    private record Read(ClusterSpec file, boolean mayWait) {}
+    private record PendingFile(
+            ClusterSpec file, boolean mayWait, CompletableFuture<FileChange> result) {}
+
+    /**
+     * What a file changes.
+     *
+     * @param before the agreement from which the change starts
+     * @param handover has the next document, or that of {@code before} if the file is in force
+     */
+    record FileChange(Agreed before, PlannedChange change, Handover handover) {}
+
+    /** A file that does not come into force. */
+    private static final class RefusedFileException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        /** For the status; empty if the file only lacks later changes. */
+        final transient Optional<Problem> problem;
+
+        RefusedFileException(Problem problem) {
+            super(problem.line());
+            this.problem = Optional.of(problem);
+        }
+
+        RefusedFileException(String message) {
+            super(message);
+            problem = Optional.empty();
+        }
+    }
 
     private final LocalConfigFile ownFile;
     private final HostValidator host;
@@ -62,7 +95,7 @@ public final class ConfigReconciler implements AutoCloseable {
     private final ConstraintTimers constraintTimers = new ConstraintTimers();
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private final AtomicBoolean isViewRequested = new AtomicBoolean();
-    private final AtomicReference<Read> waiting = new AtomicReference<>();
+    private final AtomicReference<PendingFile> waiting = new AtomicReference<>();
     private volatile ClusterSpec latest;
     private Future<?> next = CompletableFuture.completedFuture(null);
 
@@ -95,25 +128,52 @@ public final class ConfigReconciler implements AutoCloseable {
         }
     }
 
-    /** Takes the file that an operator had read again. This never waits. */
-    public void reload(ClusterSpec file) {
+    /** Takes the file that an operator had read again, and tells later what became of it. */
+    CompletableFuture<FileChange> reload(ClusterSpec file) {
         latest = file;
-        waiting.set(new Read(file, false));
-        scheduleReconcile();
+        return enqueue(file, false);
     }
 
     /**
-     * Takes the keys of that file. Returns whether they count, as they do until {@code flip key} is
-     * used.
+     * Tells what a reload of that file would change. Blocks while the servers check it.
+     *
+     * @throws CommandException when the file would be refused
      */
-    public boolean reloadKeys(SharedSecrets inFile) {
-        return keys.fileHas(inFile);
+    FileChange preview(ClusterSpec file) {
+        try {
+            return plan(file, proposals.agreed(), false);
+        } catch (RefusedFileException e) {
+            throw new CommandException(CommandException.REFUSED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private CompletableFuture<FileChange> enqueue(ClusterSpec file, boolean mayWait) {
+        PendingFile pending = new PendingFile(file, mayWait, new CompletableFuture<>());
+        PendingFile replaced = waiting.getAndSet(pending);
+        if (replaced != null) {
+            replaced.result()
+                    .completeExceptionally(
+                            new CommandException(
+                                    CommandException.UNKNOWN,
+                                    "the agent has read its file again meanwhile: `flip config --diff` tells whether it is in force"));
+        }
+        scheduleReconcile();
+        return pending.result();
+    }
+
+    /** Takes the keys of that file. */
+    void reloadKeys(SharedSecrets inFile) {
+        keys.fileHas(inFile);
+    }
+
+    /** Returns whether the keys of the file count, as they do until {@code flip key} is used. */
+    boolean usesKeysOfFile() {
+        return !keys.isStored();
     }
 
     /** Takes the latest file again, for a node that may be in another cluster. This never waits. */
     public void nodeStarted() {
-        waiting.set(new Read(latest, true));
-        scheduleReconcile();
+        Future<?> unused = enqueue(latest, true);
     }
 
     /** Tries once to begin a new epoch, by proposing an unchanged document. This never waits. */
@@ -155,29 +215,39 @@ public final class ConfigReconciler implements AutoCloseable {
 
     /** Answers a reload while this server is in no cluster. The file then waits, as at a start. */
     private void postpone() {
-        Read read = waiting.get();
-        if (read == null
-                || read.mayWait()
-                || !waiting.compareAndSet(read, new Read(read.file(), true))) {
+        PendingFile pending = waiting.get();
+        if (pending == null
+                || pending.mayWait()
+                || !waiting.compareAndSet(
+                        pending,
+                        new PendingFile(pending.file(), true, new CompletableFuture<>()))) {
             return;
         }
-        if (read.file().configuration().equals(host.settings().clusterSpec().configuration())) {
-            Events.of(EventCode.CONFIG_UNCHANGED)
-                    .with("file", ownFile.path())
-                    .publish("{} has no change of the cluster's configuration", ownFile.path());
+        ClusterSpec started = host.settings().clusterSpec();
+        if (pending.file().configuration().equals(started.configuration())) {
+            publishUnchanged();
+            pending.result().complete(unchanged(new Agreed(View.NONE, started, false)));
         } else {
-            Events.of(EventCode.CONFIG_WARNING)
-                    .publish(
-                            "{} waits until this server is in a cluster. To form one with it, restart the agent",
-                            ownFile.path());
+            String message =
+                    ownFile.path()
+                            + " waits until this server is in a cluster. To form one with it, restart the agent";
+            Events.of(EventCode.CONFIG_WARNING).publish("{}", message);
+            pending.result()
+                    .completeExceptionally(new CommandException(CommandException.UNKNOWN, message));
         }
+    }
+
+    private void publishUnchanged() {
+        Events.of(EventCode.CONFIG_UNCHANGED)
+                .with("file", ownFile.path())
+                .publish("{} has no change of the cluster's configuration", ownFile.path());
     }
 
     /** Does what is due. Returns the pause until the next look; empty if nothing is left. */
     private Optional<Duration> reconcile(Agreed agreed) {
-        Read read = waiting.get();
-        if (read != null && take(read, agreed)) {
-            waiting.compareAndSet(read, null);
+        PendingFile pending = waiting.get();
+        if (pending != null && take(pending, agreed)) {
+            waiting.compareAndSet(pending, null);
         }
         boolean agrees = ownFile.agreesWith(agreed);
         if (agrees) {
@@ -195,93 +265,149 @@ public final class ConfigReconciler implements AutoCloseable {
     }
 
     /** Proposes a file, or refuses it. Returns false if that has to be tried again. */
-    private boolean take(Read read, Agreed agreed) {
-        ClusterSpec file = read.file();
-        long version = file.configuration().version();
+    private boolean take(PendingFile pending, Agreed agreed) {
+        ClusterSpec file = pending.file();
         refusal = Optional.empty();
-        if (!read.mayWait()) {
+        if (!pending.mayWait()) {
             ownFile.read(file); // Its time of change may be the same as before.
-        }
-        ConfigFilePolicy.Decision decision = ownFile.decide(file, agreed);
-        if (decision instanceof ConfigFilePolicy.Stale stale) {
-            refuse(
-                    "is stale, and is refused: it would take back later changes of "
-                            + ConfigDifferences.sentence(stale.reverted()),
-                    "Run `flip config --save`, and edit again. If you mean it, run `flip apply --yes "
-                            + ownFile.path()
-                            + "`.");
-            return true;
-        }
-        if (!(decision instanceof ConfigFilePolicy.Propose)) {
-            takeOld(read, agreed, decision);
-            return true;
-        }
-        Optional<String> why =
-                cluster.whyNot(agreed.clusterSpec()).isEmpty()
-                        ? validator.validate(agreed, file, read.mayWait())
-                        : host.whyNotOffered(agreed.clusterSpec(), file);
-        if (why.isPresent()) {
-            refuse(why.get());
-            return true;
-        }
-        cluster.fileRead(file);
-        if (read.mayWait() && cluster.whyNot(agreed.clusterSpec()).isPresent()) {
-            return false;
+        } else if (!agreed.isLeased()
+                && ownFile.decide(file, agreed) instanceof ConfigFilePolicy.Ignored) {
+            return false; // The file may have come into force while this server was down.
         }
         try {
-            String summary =
-                    "version "
-                            + version
-                            + " of the file changes "
-                            + ConfigDifferences.between(agreed.text(), file.configuration().text());
-            proposals.propose(
-                    agreed,
-                    new DocumentDraft(agreed.clusterSpec(), agreed.view())
-                            .configure(file)
-                            .build(
-                                    "the agent of " + host.self(),
-                                    TextSanitizer.printable(summary)));
-            ownFile.remember(Document.filePart(file.configuration().text()));
-        } catch (CommandException e) {
-            if (e.code().equals(CommandException.OVERTAKEN)
-                    || (read.mayWait() && e.code().equals(CommandException.UNKNOWN))) {
-                return false; // Mostly by the same file, from another server.
+            FileChange change = plan(file, agreed, pending.mayWait());
+            if (!change.handover().document().equals(agreed.clusterSpec())) {
+                return propose(pending, change);
             }
-            refuse("is not in force: " + e.getMessage(), "Reload it again later.");
-        } catch (IllegalArgumentException e) {
-            refuse("is refused: " + e.getMessage());
+            if (!pending.mayWait()) {
+                cluster.fileRead(file);
+                publishUnchanged();
+            }
+            pending.result().complete(change);
+        } catch (RefusedFileException e) {
+            refuse(pending, CommandException.REFUSED, e);
         }
         return true;
     }
 
-    private void takeOld(Read read, Agreed agreed, ConfigFilePolicy.Decision decision) {
-        if (read.mayWait()) {
-            return; // A server may start with an old file.
+    private boolean propose(PendingFile pending, FileChange change) {
+        cluster.fileRead(pending.file());
+        if (pending.mayWait() && cluster.whyNot(change.before().clusterSpec()).isPresent()) {
+            return false;
         }
-        if (decision instanceof ConfigFilePolicy.Unchanged) {
-            cluster.fileRead(read.file());
-            Events.of(EventCode.CONFIG_UNCHANGED)
-                    .with("file", ownFile.path())
-                    .publish("{} has no change of the cluster's configuration", ownFile.path());
-        } else {
+        try {
+            proposals.propose(change.before(), change.handover().document());
+            ownFile.remember(Document.filePart(pending.file().configuration().text()));
+            pending.result().complete(change);
+        } catch (CommandException e) {
+            if (e.code().equals(CommandException.OVERTAKEN)
+                    || (pending.mayWait() && e.code().equals(CommandException.UNKNOWN))) {
+                return false; // Mostly by the same file, from another server.
+            }
             refuse(
-                    "differs from the configuration in force, whose version is "
-                            + agreed.fileVersion()
-                            + ": nothing changes until its `version` is higher than that",
-                    "Raise `version` and reload, or run `flip config --save` to drop the changes.");
+                    pending,
+                    e.code(),
+                    refused("is not in force: " + e.getMessage(), "Reload it again later."));
+        }
+        return true;
+    }
+
+    /** Decides about a file, has the servers check it, and makes the next document. */
+    private FileChange plan(ClusterSpec file, Agreed agreed, boolean atStart)
+            throws RefusedFileException {
+        ConfigFilePolicy.Decision decision = ownFile.decide(file, agreed);
+        if (decision instanceof ConfigFilePolicy.Unchanged) {
+            return unchanged(agreed);
+        }
+        requireNewer(decision, agreed);
+        Optional<String> why =
+                cluster.whyNot(agreed.clusterSpec()).isEmpty()
+                        ? validator.validate(agreed, file, atStart)
+                        : host.whyNotOffered(agreed.clusterSpec(), file);
+        if (why.isPresent()) {
+            throw refused(why.get(), CORRECT_IT);
+        }
+        String text = file.configuration().text();
+        String summary =
+                "version "
+                        + file.configuration().version()
+                        + " of the file changes "
+                        + ConfigDifferences.between(agreed.text(), text);
+        try {
+            DocumentDraft draft =
+                    new DocumentDraft(agreed.clusterSpec(), agreed.view()).configure(file);
+            ClusterSpec next =
+                    draft.build("the agent of " + host.self(), TextSanitizer.printable(summary));
+            return new FileChange(
+                    agreed,
+                    planned(draft, ConfigDifferences.lines(agreed.text(), text)),
+                    new Handover(next, agreed.view(), draft.moves(next)));
+        } catch (IllegalArgumentException e) {
+            throw refused("is refused: " + e.getMessage(), CORRECT_IT);
         }
     }
 
-    private void refuse(String why) {
-        refuse(why, "Correct that, and reload the agent again.");
+    private void requireNewer(ConfigFilePolicy.Decision decision, Agreed agreed)
+            throws RefusedFileException {
+        String path = ownFile.path().toString();
+        if (decision instanceof ConfigFilePolicy.Stale stale) {
+            throw refused(
+                    "is stale, and is refused: it would take back later changes of "
+                            + ConfigDifferences.sentence(stale.reverted()),
+                    "Add them to the file at its source; `flip config --diff` shows them. To undo them, run `"
+                            + ShellQuoting.line("flip", "apply", "--force", path)
+                            + "`.");
+        }
+        if (decision instanceof ConfigFilePolicy.Ignored ignored) {
+            throw new RefusedFileException(
+                    Problem.of(
+                                    ProblemCode.CONFIG_DRIFT,
+                                    "%s is not in force: it changes %s, but its `version` is not above %d"
+                                            .formatted(
+                                                    path,
+                                                    ConfigDifferences.sentence(ignored.edited()),
+                                                    agreed.fileVersion()))
+                            .with("server", host.self())
+                            .withRemedy(
+                                    "Run `"
+                                            + ShellQuoting.flip("apply", path)
+                                            + "`, or drop the changes with `flip config --save`."));
+        }
+        if (decision instanceof ConfigFilePolicy.Outdated) {
+            throw new RefusedFileException(
+                    path
+                            + " is older than the configuration in force, which stays. `flip config --diff` shows what it lacks. To go back to this file, run `"
+                            + ShellQuoting.flip("apply", path)
+                            + "`.");
+        }
     }
 
-    private void refuse(String why, String remedy) {
-        Problem problem =
+    private FileChange unchanged(Agreed agreed) {
+        return new FileChange(
+                agreed,
+                planned(new DocumentDraft(agreed.clusterSpec(), agreed.view()), List.of()),
+                new Handover(agreed.clusterSpec(), agreed.view(), List.of()));
+    }
+
+    private PlannedChange planned(DocumentDraft draft, List<String> differences) {
+        return new PlannedChange(draft, ownFile.path() + " is in force", "", "", differences);
+    }
+
+    private RefusedFileException refused(String why, String remedy) {
+        return new RefusedFileException(
                 Problem.of(ProblemCode.CONFIG_REFUSED, ownFile.path() + " " + why)
-                        .withRemedy(remedy);
-        refusal = Optional.of(problem);
-        Events.of(EventCode.CONFIG_REFUSED).publish("{}", problem.line());
+                        .withRemedy(remedy));
+    }
+
+    private void refuse(PendingFile pending, String code, RefusedFileException reason) {
+        refusal = reason.problem;
+        String message = String.valueOf(reason.getMessage());
+        if (reason.problem.isPresent()) {
+            Events.of(EventCode.CONFIG_REFUSED).publish("{}", message);
+        } else if (!pending.mayWait()) { // A server may start with an old file.
+            Events.of(EventCode.CONFIG_WARNING).publish("{}", message);
+        }
+        pending.result().completeExceptionally(new CommandException(code, message));
     }
 
     /** Ends the orders whose time is over. Returns the pause until the next look for that. */

@@ -1,5 +1,8 @@
 package flip.agent.control;
 
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.CommandException;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
@@ -10,9 +13,13 @@ import flip.agent.config.RestartKeys;
 import flip.agent.config.Settings;
 import flip.agent.telemetry.Events;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +29,16 @@ import java.util.stream.Stream;
 public final class ConfigReloader implements Runnable {
     /** Most errors in the status. {@code flip validate} shows all. */
     private static final int MAX_SHOWN_ERRORS = 3;
+
+    /** Longest wait for the outcome. The management socket closes a connection after 30 s. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
+
+    /**
+     * Outcome of a reload that was not refused.
+     *
+     * @param restartNeeded changed keys of this server that count only after a restart
+     */
+    record Result(ConfigReconciler.FileChange change, List<String> restartNeeded) {}
 
     private final Path config;
     private final Settings settings;
@@ -69,11 +86,57 @@ public final class ConfigReloader implements Runnable {
                 .toList();
     }
 
+    /** Reads the file, and does not wait for the outcome. The log and the status tell it. */
     @Override
-    public synchronized void run() {
-        ReadResult readResult =
-                ConfigurationFile.read(
-                        config, new LocalIdSource.Named(settings.self().value()), false);
+    public void run() {
+        Future<?> unused = reload();
+    }
+
+    /**
+     * Reads the file, and waits until it is agreed.
+     *
+     * @param dryRun whether only to tell what would happen
+     * @throws CommandException when the file is refused, or the outcome is not known
+     */
+    Result reloadAndWait(boolean dryRun) {
+        if (dryRun) {
+            ReadResult readResult = read();
+            if (readResult instanceof ReadResult.Accepted accepted) {
+                Settings read = accepted.settings();
+                return new Result(configReconciler.preview(read.clusterSpec()), restartKeys(read));
+            }
+            throw hasErrors(readResult);
+        }
+        try {
+            return Uninterruptibles.getUninterruptibly(reload(), TIMEOUT);
+        } catch (ExecutionException e) {
+            Throwables.throwIfInstanceOf(Throwables.getRootCause(e), CommandException.class);
+            throw new IllegalStateException("the reload has failed", e);
+        } catch (TimeoutException e) {
+            throw new CommandException(
+                    CommandException.UNKNOWN,
+                    "the reload goes on: `flip config --diff` tells whether the file is in force");
+        }
+    }
+
+    private ReadResult read() {
+        return ConfigurationFile.read(
+                config, new LocalIdSource.Named(settings.self().value()), false);
+    }
+
+    private CommandException hasErrors(ReadResult readResult) {
+        return new CommandException(
+                CommandException.REFUSED, refusal(config, readResult.problems()).get(0).message());
+    }
+
+    private List<String> restartKeys(Settings read) {
+        return RestartKeys.changed(settings, read).stream()
+                .filter(key -> !key.equals("key") || configReconciler.usesKeysOfFile())
+                .toList();
+    }
+
+    private synchronized CompletableFuture<Result> reload() {
+        ReadResult readResult = read();
         for (var problem : readResult.problems()) {
             if (problem.isError()) {
                 Events.of(EventCode.CONFIG_REFUSED).publish("{}", problem.line());
@@ -82,20 +145,18 @@ public final class ConfigReloader implements Runnable {
             }
         }
         if (readResult instanceof ReadResult.Accepted accepted) {
-            take(accepted.settings());
-        } else {
-            refusal = refusal(config, readResult.problems());
-            Events.of(EventCode.CONFIG_REFUSED)
-                    .publish("{} has errors, and is refused: nothing changes", config);
+            return take(accepted.settings());
         }
+        refusal = refusal(config, readResult.problems());
+        Events.of(EventCode.CONFIG_REFUSED)
+                .publish("{} has errors, and is refused: nothing changes", config);
+        return CompletableFuture.failedFuture(hasErrors(readResult));
     }
 
-    private void take(Settings read) {
+    private CompletableFuture<Result> take(Settings read) {
         refusal = List.of();
-        List<String> restart = new ArrayList<>(RestartKeys.changed(settings, read));
-        if (!configReconciler.reloadKeys(read.keys())) {
-            restart.remove("key");
-        }
+        configReconciler.reloadKeys(read.keys());
+        List<String> restart = restartKeys(read);
         if (!restart.isEmpty()) {
             Events.of(EventCode.CONFIG_WARNING)
                     .publish("{}: needs a restart: {}", config, String.join(", ", restart));
@@ -111,6 +172,6 @@ public final class ConfigReloader implements Runnable {
                                                 + "` is in force until this agent is restarted")
                         .map(it -> Problem.of(ProblemCode.RESTART_NEEDED, it));
         unsafe = Stream.concat(unsafe(read).stream(), notRevoked).toList();
-        configReconciler.reload(read.clusterSpec());
+        return configReconciler.reload(read.clusterSpec()).thenApply(it -> new Result(it, restart));
     }
 }

@@ -152,7 +152,8 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
 
     /** The command that brings back the configuration from before the last change made here. */
     String undoByFile(long revision) {
-        return ShellQuoting.flip("apply", before(revision).path().toAbsolutePath().toString());
+        return ShellQuoting.line(
+                "flip", "apply", "--force", before(revision).path().toAbsolutePath().toString());
     }
 
     /** Keeps a configuration for that command. */

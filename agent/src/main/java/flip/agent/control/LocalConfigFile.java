@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import flip.agent.api.EventCode;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -17,7 +18,10 @@ import flip.systems.catalog.Document;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** This server's configuration file, and the last configuration in force that it agreed with. */
+/**
+ * This server's configuration file, and the last configuration in force that it agreed with.
+ * Thread-safe.
+ */
 final class LocalConfigFile {
 
     private final Path path;
@@ -49,13 +53,30 @@ final class LocalConfigFile {
         return path;
     }
 
-    void read(ClusterSpec file) {
+    /** Returns whether the file has the settings of that text now. */
+    boolean hasOnDisk(String text) {
+        return readFromDisk()
+                .filter(it -> ConfigDifferences.paths(it.configuration().text(), text).isEmpty())
+                .isPresent();
+    }
+
+    /** Reads only the cluster's part, because a file may remove this very server. */
+    private Optional<ClusterSpec> readFromDisk() {
+        try {
+            return Optional.of(
+                    new AgreedSpecReader(started.self()).read(ConfigurationFile.text(path)));
+        } catch (ConfigurationFile.UnreadableFileException | IllegalArgumentException broken) {
+            return Optional.empty();
+        }
+    }
+
+    synchronized void read(ClusterSpec file) {
         latest = Optional.of(file);
         comparedWith = Optional.empty();
     }
 
     /** Compares the file with the configuration in force, and remembers a match. */
-    boolean agreesWith(Agreed agreed) {
+    synchronized boolean agreesWith(Agreed agreed) {
         long changed = path.toFile().lastModified();
         // An operator may copy the file here, and not reload.
         if (changed != changedMillis
@@ -76,7 +97,7 @@ final class LocalConfigFile {
         return agrees;
     }
 
-    void remember(String text) {
+    synchronized void remember(String text) {
         if (!base().equals(Optional.of(text))) {
             base = Optional.of(text);
             try {
@@ -90,7 +111,7 @@ final class LocalConfigFile {
         }
     }
 
-    Optional<String> base() {
+    synchronized Optional<String> base() {
         try {
             return base.isPresent() ? base : note.read();
         } catch (DataDirException e) {
@@ -99,7 +120,7 @@ final class LocalConfigFile {
         }
     }
 
-    ConfigFilePolicy.Decision decide(ClusterSpec file, Agreed agreed) {
+    synchronized ConfigFilePolicy.Decision decide(ClusterSpec file, Agreed agreed) {
         return policy.decide(file, agreed.clusterSpec(), base());
     }
 }

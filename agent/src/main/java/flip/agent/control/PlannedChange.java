@@ -10,15 +10,33 @@ import java.util.List;
  * @param undo command that takes it back; empty if there is none
  * @param hint what the operator does next; empty if nothing
  * @param differences of the configuration, a line each
+ * @param warnings for the operator, before the change is made
  */
 record PlannedChange(
-        DocumentDraft draft, String summary, String undo, String hint, List<String> differences) {
+        DocumentDraft draft,
+        String summary,
+        String undo,
+        String hint,
+        List<String> differences,
+        List<String> warnings) {
+    /** A change without warnings. */
+    PlannedChange(
+            DocumentDraft draft,
+            String summary,
+            String undo,
+            String hint,
+            List<String> differences) {
+        this(draft, summary, undo, hint, differences, List.of());
+    }
+
     /** A change of the orders or keys alone. */
     PlannedChange(DocumentDraft draft, String summary, String undo) {
         this(draft, summary, undo, "", List.of());
     }
 
     boolean isEmpty() {
-        return differences.isEmpty() && !draft.hasOtherConstraintsOrKeys();
+        return differences.isEmpty()
+                && !draft.hasOtherConstraintsOrKeys()
+                && !draft.endsManualChanges();
     }
 }

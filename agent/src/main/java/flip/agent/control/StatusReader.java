@@ -84,7 +84,8 @@ final class StatusReader {
         NodeStatus.ServerStatus self = status.servers().get(status.self());
         if (self != null
                 && self.problems().contains(Header.Problem.OTHER_FILE)
-                && !snapshot.ownFile().file().equals(spec.configuration().file())) {
+                && !snapshot.ownFile().file().equals(spec.configuration().file())
+                && problems.stream().noneMatch(it -> it.code() == ProblemCode.CONFIG_DRIFT)) {
             problems.add(drift(status.self(), snapshot.ownFile(), spec.configuration()));
         }
         return StatusReportBuilder.report(

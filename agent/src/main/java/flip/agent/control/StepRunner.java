@@ -180,6 +180,7 @@ final class StepRunner {
                 List.of(),
                 MoveText.moved(moves, document),
                 warnings,
+                List.of(),
                 true,
                 "");
     }
@@ -329,6 +330,7 @@ final class StepRunner {
                 undo,
                 List.of(),
                 MoveText.moved(arrived, agreed.clusterSpec()),
+                List.of(),
                 List.of(),
                 complete,
                 "");

@@ -95,6 +95,7 @@ class CommandsTest {
                 "drill",
                 "wait",
                 "apply",
+                "reload",
                 "config",
                 "data add",
                 "data remove",
@@ -338,6 +339,36 @@ class CommandsTest {
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.err()).contains("ping_timeout").contains("70000");
         assertThat(ended.out()).isEmpty();
+    }
+
+    @Test
+    void validateOfflineNeedsNeitherTheKeyNorThePrograms() throws Exception {
+        String text =
+                """
+                {"key_file": "/nowhere/key", "log_level": "info",
+                 "servers": {"web1": {"ip": "192.0.2.1", "port": 2200, "systems": ["ip"]}},
+                 "cluster": {"system": {"ip": {"driver": "ip_driver", "data": ["192.0.2.50"],
+                   "config": {"interface": "nosuch0"}, "change": "/etc/flip/scripts/notify",
+                   "health": [{"command": "is_ready", "user": "nosuchuser"}]}}}}
+                """;
+        String file = Files.writeString(folder.resolve("git.json"), text).toString();
+
+        assertThat(flip("validate", file).code()).isEqualTo(ExitCode.FAILED);
+        Ended offline = flip("validate", "--offline", file);
+        assertThat(offline.code()).as(offline.err()).isZero();
+        assertThat(offline.out()).contains("its key and the servers are not checked");
+
+        for (String[] mistake :
+                new String[][] {
+                    {"\"info\"", "\"loud\""},
+                    {"192.0.2.50", "192.0.2.500"},
+                    {"/etc/flip/scripts/notify", "/opt/unlisted"}
+                }) {
+            Files.writeString(Path.of(file), text.replace(mistake[0], mistake[1]));
+            Ended refused = flip("validate", "--offline", file);
+            assertThat(refused.code()).isEqualTo(ExitCode.FAILED);
+            assertThat(refused.err()).contains(mistake[1]);
+        }
     }
 
     @Test

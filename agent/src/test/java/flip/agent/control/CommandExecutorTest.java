@@ -104,7 +104,10 @@ class CommandExecutorTest {
 
                     assertThat(undos).doesNotHaveDuplicates();
                     assertThat(undos)
-                            .filteredOn(it -> Files.exists(Path.of(it.replace("flip apply ", ""))))
+                            .filteredOn(
+                                    it ->
+                                            Files.exists(
+                                                    Path.of(it.replace("flip apply --force ", ""))))
                             .hasSize(10)
                             .contains(undos.get(11));
                 });

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.net.InetAddresses;
+import flip.agent.api.AdminCommand.AddKey;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.SharedSecrets;
@@ -43,8 +44,8 @@ class UnusualCommandsTest {
 
     @Test
     void theFirstOfTwoNewKeysIsKeptIfItsProposalWins() {
-        PlannedChange first = cluster.keys.add(false, cluster.now(), draft());
-        cluster.keys.add(false, cluster.now(), draft());
+        PlannedChange first = cluster.keys.add(new AddKey(""), false, cluster.now(), draft());
+        cluster.keys.add(new AddKey(""), false, cluster.now(), draft());
 
         cluster.document = first.draft().build("a test", "a key");
 
@@ -160,8 +161,7 @@ class UnusualCommandsTest {
 
     @Test
     void aCopiedFileOfKeysIsMadePrivateAndOverridesTheConfiguredKey() throws IOException {
-        SharedSecrets old = cluster.settings.keys();
-        assertThat(cluster.keys.fileHas(old)).isTrue();
+        assertThat(cluster.keys.isStored()).isFalse();
         Files.writeString(cluster.keys.file(), "[\"a newer key, just as long\"]");
         Files.setPosixFilePermissions(
                 cluster.keys.file(), PosixFilePermissions.fromString("rw-r--r--"));
@@ -170,7 +170,7 @@ class UnusualCommandsTest {
 
         assertThat(Files.getPosixFilePermissions(cluster.keys.file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(cluster.keys.fileHas(old)).isFalse();
+        assertThat(cluster.keys.isStored()).isTrue();
         assertThat(cluster.keys.warning()).get().asString().contains("write the first key of");
         cluster.keys.fileHas(new SharedSecrets(ImmutableList.of("a newer key, just as long")));
         assertThat(cluster.keys.warning()).isEmpty();

@@ -136,8 +136,8 @@ class EverydayTest {
         assertThat(Files.readString(saved)).contains(THIRD, "the key of the laboratory");
 
         String old = fixture.agents().folder().resolve("flip1.json").toString();
-        assertThat(flip("apply " + old + " --dry-run")).contains(THIRD);
-        flip("apply " + old + " --yes");
+        assertThat(flip("apply " + old + " --dry-run --force")).contains(THIRD);
+        flip("apply " + old + " --yes --force");
         awaitOwners("flip1", "flip", "");
     }
 

@@ -15,9 +15,11 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.ManualChanges;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,7 @@ public final class DocumentDraft {
     private final List<Constraint> given = new ArrayList<>();
     private ClusterSpec file;
     private ImmutableList<String> keyIds;
+    private ManualChanges manualChanges;
     private Predicate<String> failbacks = system -> false;
 
     /** Begins with the document that the view puts in force. */
@@ -44,6 +47,7 @@ public final class DocumentDraft {
         file = inForce;
         constraints = new ArrayList<>(inForce.revision().constraints());
         keyIds = inForce.revision().keyIds();
+        manualChanges = inForce.revision().manualChanges();
     }
 
     /** The document with which a cluster of this file begins. */
@@ -55,8 +59,22 @@ public final class DocumentDraft {
                 Balancer.first(file)::of);
     }
 
-    /** Replaces the configuration. Orders stay, unless their server or their data are gone. */
+    /**
+     * Replaces the configuration with a server's own file, which has or overrules all changes by
+     * command. Orders stay, unless their server or their data are gone.
+     */
     public DocumentDraft configure(ClusterSpec next) {
+        manualChanges = ManualChanges.NONE;
+        return replace(next);
+    }
+
+    /** Replaces the configuration for a command, and records the paths that it changes. */
+    public DocumentDraft configureManually(ClusterSpec next, Collection<String> changedPaths) {
+        manualChanges = manualChanges.with(changedPaths);
+        return replace(next);
+    }
+
+    private DocumentDraft replace(ClusterSpec next) {
         constraints.replaceAll(constraint -> following(constraint, next));
         file = next;
         return this;
@@ -127,6 +145,12 @@ public final class DocumentDraft {
                 || !keyIds.equals(inForce.revision().keyIds());
     }
 
+    /** Returns whether this draft ends the protection of changes by command. */
+    public boolean endsManualChanges() {
+        return manualChanges.paths().isEmpty()
+                && !inForce.revision().manualChanges().paths().isEmpty();
+    }
+
     /** Reason why an order has no object; empty if it has one. */
     private Optional<String> whyVoid(Constraint constraint) {
         ImmutableSortedSet<ServerId> servers = file.configuration().roster().ids();
@@ -174,7 +198,8 @@ public final class DocumentDraft {
     public ClusterSpec build(String author, String summary) {
         removeIf(constraint -> whyVoid(constraint).isPresent());
         Revision revision =
-                new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds);
+                new Revision(
+                        author, summary, ImmutableList.copyOf(constraints), keyIds, manualChanges);
         long number =
                 Math.max(
                         inForce.configuration().version() + 1,
@@ -208,7 +233,12 @@ public final class DocumentDraft {
         return Document.of(
                 inForce,
                 inForce.configuration().version() + 1,
-                new Revision(author, summary, former.constraints(), former.keyIds()),
+                new Revision(
+                        author,
+                        summary,
+                        former.constraints(),
+                        former.keyIds(),
+                        former.manualChanges()),
                 (spec, group) -> group.preferenceList());
     }
 

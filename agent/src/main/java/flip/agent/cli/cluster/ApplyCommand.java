@@ -4,16 +4,13 @@ import flip.agent.api.AdminCommand;
 import flip.agent.api.CommandResponse;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.ConfigurationFile;
-import flip.agent.config.json.Problems;
-import flip.membership.protocol.ServerId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Puts a configuration in force. */
@@ -21,12 +18,23 @@ import picocli.CommandLine.Parameters;
         name = "apply",
         description = {
             "Puts a changed configuration in force on all servers.",
-            "It shows the differences and what would move, and asks. The file needs no key, and no higher version. Orders stay."
+            "It shows the differences and what would move, and asks. The file needs no key, and no higher version. Orders stay.",
+            "To deploy or roll back, install the file as this server's own, and apply that. Any other file counts as a change by command."
         },
-        footer = {"  flip config > new.json", "  flip apply new.json"})
+        footer = {
+            "  flip config > new.json",
+            "  flip apply new.json",
+            "  flip apply --yes /etc/flip/flip.json"
+        })
 final class ApplyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The new configuration.")
     private Path file = Path.of("");
+
+    @Option(
+            names = "--force",
+            description =
+                    "Also undo changes that were made by command. With --yes alone, such a file is refused.")
+    private boolean force;
 
     @Mixin private final ConfirmationPrompt consent;
 
@@ -38,7 +46,11 @@ final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException, IOException {
-        AdminCommand command = new AdminCommand.Apply(clusterPart());
+        // Who is asked sees a warning first, so a yes is on purpose.
+        boolean mayUndo = force || (consent.asks() && !client.isDryRun());
+        AdminCommand command =
+                new AdminCommand.Apply(
+                        ClusterPartReader.read(file, client.err(), ExitCode.FAILED), mayUndo);
         CommandResponse preview = client.preview(command);
         if (client.isDryRun()) {
             return client.print(preview);
@@ -49,26 +61,5 @@ final class ApplyCommand implements Callable<Integer> {
         }
         // What the operator has seen is applied, or nothing.
         return client.run(command, preview);
-    }
-
-    /** Reads the file here, so that no key leaves it, and each error has its line. */
-    private String clusterPart() throws CliException {
-        Problems problems;
-        try {
-            problems = new Problems(file.toString(), ConfigurationFile.text(file), false);
-        } catch (ConfigurationFile.UnreadableFileException e) {
-            throw new CliException(
-                    ExitCode.FAILED, file + ": " + e.getMessage() + ". " + e.remedy());
-        }
-        try {
-            return new AgreedSpecReader(new ServerId("nobody"))
-                    .check(problems)
-                    .configuration()
-                    .text();
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.FAILED, file + " has errors: nothing changes");
-        } finally {
-            problems.all().forEach(problem -> client.err().println(problem.report()));
-        }
     }
 }

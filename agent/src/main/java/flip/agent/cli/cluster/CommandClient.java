@@ -131,6 +131,11 @@ final class CommandClient {
                 printPreview(answer);
             }
             out().println(result(answer, Terminal.columns()));
+            if (!answer.restartNeeded().isEmpty()) {
+                out().println(
+                                "warning: restart this agent for the new "
+                                        + String.join(", ", answer.restartNeeded()));
+            }
         }
         return answer.complete() ? 0 : ExitCode.UNFINISHED;
     }

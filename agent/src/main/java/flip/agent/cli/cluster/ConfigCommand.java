@@ -1,5 +1,6 @@
 package flip.agent.cli.cluster;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.gson.JsonParseException;
 import flip.agent.api.ApiJson;
@@ -7,6 +8,7 @@ import flip.agent.api.ConfigReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,11 +52,12 @@ import picocli.CommandLine.Spec;
             "Commands change it, and no file. It has no key, and no setting of one server."
         },
         exitCodeList = {
-            "0:It is printed, or saved.",
-            "1:This server is in no cluster, or its file cannot be written.",
+            "0:It is printed, or saved. With --diff: there is no difference.",
+            "1:This server is in no cluster, or its file cannot be written. With --diff: there are differences.",
+            "2:With --diff: this server is in no cluster, or the file has errors.",
             "3:No agent answers."
         },
-        footer = {"  flip config", "  flip config --save"})
+        footer = {"  flip config", "  flip config --diff", "  flip config --save"})
 final class ConfigCommand implements Callable<Integer> {
     private static final String PATH = "/v1/config";
     private static final ServerId NOBODY = new ServerId("nobody");
@@ -63,6 +67,14 @@ final class ConfigCommand implements Callable<Integer> {
             description =
                     "Write it into this server's own file. Its key and its own settings stay. Asks first if the file would get a new program.")
     private boolean save;
+
+    @Option(
+            names = "--diff",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description =
+                    "Show what this server's own file, or FILE, would change: + for what only the file has, - for what it lacks.")
+    private Optional<String> diff = Optional.empty();
 
     @Mixin private final ConfirmationPrompt consent;
 
@@ -76,6 +88,9 @@ final class ConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException {
+        if (diff.isPresent()) {
+            return diff(diff.get());
+        }
         ConfigReport report = question.ask(PATH, ConfigReport.class);
         if (!save) {
             return question.print(report, List.of(ApiJson.write(report.configuration())));
@@ -111,6 +126,29 @@ final class ConfigCommand implements Callable<Integer> {
         String undo = ShellQuoting.line("mv", before.toString(), file.toString());
         return question.print(
                 Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
+    }
+
+    /** Has the exit codes of diff(1). */
+    private int diff(String named) throws CliException {
+        if (save) {
+            throw new CliException(ExitCode.USAGE, "give --diff or --save, not both");
+        }
+        ConfigReport report = question.ask(PATH, ConfigReport.class, ExitCode.NOT_COMPARED);
+        Path file = Path.of(named.isEmpty() ? report.file() : named);
+        List<String> differences =
+                ConfigDifferences.lines(
+                        report.configuration().toString(),
+                        ClusterPartReader.read(
+                                file, spec.commandLine().getErr(), ExitCode.NOT_COMPARED));
+        question.print(
+                ImmutableMap.of("file", file.toString(), "differences", differences),
+                differences.isEmpty()
+                        ? List.of(file + " has the configuration in force")
+                        : Stream.concat(
+                                        Stream.of("--- in force", "+++ " + file),
+                                        differences.stream())
+                                .toList());
+        return differences.isEmpty() ? 0 : ExitCode.DIFFERENT;
     }
 
     /**

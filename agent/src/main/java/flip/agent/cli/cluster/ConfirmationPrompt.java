@@ -27,6 +27,11 @@ final class ConfirmationPrompt {
         this.in = in;
     }
 
+    /** Returns whether {@link #require} would ask. */
+    boolean asks() {
+        return !yes;
+    }
+
     /** Asks the question, and fails unless the answer is yes. */
     void require(String question) throws CliException, IOException {
         if (yes) {

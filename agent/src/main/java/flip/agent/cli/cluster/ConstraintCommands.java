@@ -31,8 +31,9 @@ public final class ConstraintCommands {
                 new DataCommand(),
                 ServerCommand.create(in),
                 new ApplyCommand(in),
+                new ReloadCommand(),
                 new ConfigCommand(in),
-                new KeyCommand());
+                KeyCommand.create(in));
     }
 
     @Command(

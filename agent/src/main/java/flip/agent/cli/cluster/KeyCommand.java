@@ -2,13 +2,21 @@ package flip.agent.cli.cluster;
 
 import flip.agent.api.AdminCommand;
 import flip.agent.api.KeyReport;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
+import flip.agent.config.SharedSecrets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,26 +30,65 @@ import picocli.CommandLine.Parameters;
             "That takes three commands: add, use, remove. Each acts on all servers, and is refused if it would cut one off."
         },
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
-            KeyCommand.Add.class,
-            KeyCommand.Use.class,
-            KeyCommand.Remove.class,
-            KeyCommand.ListKeys.class
-        },
         footer = {"  flip key add", "  flip key use 5be0c1a7", "  flip key remove 90d1e2f3"})
 final class KeyCommand {
+    private KeyCommand() {}
+
+    static CommandLine create(InputStream in) {
+        return new CommandLine(new KeyCommand())
+                .addSubcommand(new Add(in))
+                .addSubcommand(new Use())
+                .addSubcommand(new Remove())
+                .addSubcommand(new ListKeys());
+    }
 
     @Command(
             name = "add",
-            description = {"Makes a new key, which all servers accept."},
-            footer = {"  flip key add"})
+            description = {"Has all servers accept one more key: a new one, or yours."},
+            footer = {
+                "  flip key add",
+                "  vault kv get -field=key secret/flip | flip key add --key-file -"
+            })
     static final class Add implements Callable<Integer> {
+        private final InputStream in;
+
+        @Option(
+                names = "--key-file",
+                paramLabel = "FILE",
+                description =
+                        "Take the key from the first line of this file. - is the standard input.")
+        private Optional<String> keyFile = Optional.empty();
 
         @Mixin private CommandClient client = new CommandClient();
 
+        Add(InputStream in) {
+            this.in = in;
+        }
+
         @Override
         public Integer call() throws CliException {
-            return client.run(new AdminCommand.AddKey());
+            if (keyFile.isEmpty()) {
+                return client.run(new AdminCommand.AddKey(""));
+            }
+            String secret = read(keyFile.get());
+            // Whoever answers gets the key, so it must be the real agent.
+            StatusReport unused = client.agent().status();
+            client.agent().requireTrustedAgent();
+            return client.run(new AdminCommand.AddKey(secret));
+        }
+
+        private String read(String name) throws CliException {
+            boolean isInput = name.equals("-");
+            try {
+                return isInput ? SharedSecrets.read(in) : SharedSecrets.read(Path.of(name));
+            } catch (IOException e) {
+                // The name is not repeated: it may be the key itself, given by mistake.
+                throw new CliException(
+                        ExitCode.FAILED,
+                        (isInput ? "the standard input " : "the key file ")
+                                + e.getMessage()
+                                + ": it must have one line with the key");
+            }
         }
     }
 

@@ -22,9 +22,14 @@ final class QueryCommand {
     private boolean json;
 
     <T> T ask(String path, Class<T> type) throws CliException {
+        return ask(path, type, ExitCode.FAILED);
+    }
+
+    /** The same, with another exit code for a refusal. */
+    <T> T ask(String path, Class<T> type, int exitCode) throws CliException {
         AdminClient.Response answer = client.get(path);
         if (!answer.isOk()) {
-            throw new CliException(ExitCode.FAILED, answer.errorMessage());
+            throw new CliException(exitCode, answer.errorMessage());
         }
         return answer.as(text -> ApiJson.read(text, type));
     }

@@ -5,6 +5,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.Readiness;
 import flip.agent.api.Selection;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "wait",
         description = {
-            "Waits until all is healthy, or an address is on a server.",
+            "Waits until the cluster or this server is in a certain state.",
             "It is for deployment scripts, and also waits for an agent that is starting. All conditions must hold at the same time."
         },
         exitCodeList = {
@@ -37,7 +38,11 @@ import picocli.CommandLine.Option;
             "2:The time is over.",
             "3:No agent answers in time, or access is denied."
         },
-        footer = {"  flip wait --healthy --timeout 2m", "  flip wait --owner 10.0.0.50 web2"})
+        footer = {
+            "  flip wait --healthy --timeout 2m",
+            "  flip wait --ready",
+            "  flip wait --owner 10.0.0.50 web2"
+        })
 final class WaitCommand implements Callable<Integer> {
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
 
@@ -49,6 +54,12 @@ final class WaitCommand implements Callable<Integer> {
 
     @Option(names = "--healthy", description = "Until `flip status` says healthy.")
     private boolean healthy;
+
+    @Option(
+            names = "--ready",
+            description =
+                    "Until this server is up, holds its data, and can take more. Wait for that before you restart the next one.")
+    private boolean ready;
 
     @Option(
             names = "--owner",
@@ -69,9 +80,10 @@ final class WaitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException {
-        if (!healthy && owners.isEmpty()) {
+        if (!healthy && !ready && owners.isEmpty()) {
             throw new CliException(
-                    ExitCode.USAGE, "say what to wait for: --healthy, or --owner DATUM SERVER");
+                    ExitCode.USAGE,
+                    "say what to wait for: --healthy, --ready, or --owner DATUM SERVER");
         }
         Optional<Duration> limit = Durations.of(new Json.TextNode(SourcePosition.WHOLE, timeout));
         if (limit.isEmpty()) {
@@ -116,6 +128,12 @@ final class WaitCommand implements Callable<Integer> {
                     new State(
                             report.health() == StatusReport.Health.HEALTHY,
                             "the cluster is " + Ascii.toLowerCase(report.health().name()) + why));
+        }
+        if (ready) {
+            states.add(
+                    Readiness.obstacle(report)
+                            .map(why -> new State(false, why))
+                            .orElse(new State(true, report.server() + " is ready")));
         }
         for (List<String> pair : Lists.partition(owners, 2)) {
             states.add(owner(report, pair.get(0), pair.get(1)));

@@ -11,7 +11,10 @@ public final class ExitCode {
     /** {@code flip status}: a datum is on no server, there is no quorum, or the node stalls. */
     public static final int CRITICAL = 2;
 
-    /** {@code flip debug replay}: nothing can be compared. */
+    /** {@code flip config --diff}: the file differs from the configuration in force. */
+    public static final int DIFFERENT = 1;
+
+    /** {@code flip debug replay} and {@code flip config --diff}: nothing can be compared. */
     public static final int NOT_COMPARED = 2;
 
     /** A change is agreed and not complete, or its outcome is not known. */

@@ -1,0 +1,39 @@
+package flip.agent.cli.cluster;
+
+import flip.agent.cli.common.CliException;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.json.Problems;
+import flip.membership.protocol.ServerId;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+
+/** Reads the cluster's part of a file in the command, so that no key leaves it. */
+final class ClusterPartReader {
+    private ClusterPartReader() {}
+
+    /**
+     * Returns the canonical text of the cluster's part.
+     *
+     * @param err gets each problem, with its line
+     * @param exitCode for a file that cannot be read, or has errors
+     */
+    static String read(Path file, PrintWriter err, int exitCode) throws CliException {
+        Problems problems;
+        try {
+            problems = new Problems(file.toString(), ConfigurationFile.text(file), false);
+        } catch (ConfigurationFile.UnreadableFileException e) {
+            throw new CliException(exitCode, file + ": " + e.getMessage() + ". " + e.remedy());
+        }
+        try {
+            return new AgreedSpecReader(new ServerId("nobody"))
+                    .check(problems)
+                    .configuration()
+                    .text();
+        } catch (IllegalArgumentException e) {
+            throw new CliException(exitCode, file + " has errors: nothing changes");
+        } finally {
+            problems.all().forEach(problem -> err.println(problem.report()));
+        }
+    }
+}
