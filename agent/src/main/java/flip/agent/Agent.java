@@ -94,6 +94,7 @@ final class Agent {
     private final ClusterSpecCache clusterSpecs;
     private final DefaultAdminService adminService;
     private final StepRecorder stepRecorder = new StepRecorder();
+    private final SystemdNotifier systemd = new SystemdNotifier(System.getenv());
     private final FatalErrorHandler broken;
     private final ElectionService elections;
     private volatile Optional<AdminServer> admin = Optional.empty();
@@ -116,8 +117,7 @@ final class Agent {
         this.keys = new ClusterKeys(settings, link);
         this.commandExecutor =
                 new CommandExecutor(config, new HostValidator(settings, hooks::find), link, keys);
-        this.configReloader =
-                new ConfigReloader(config, settings, commandExecutor.configReconciler());
+        this.configReloader = commandExecutor.configReloader();
         List<Problem> warnings =
                 Stream.concat(
                                 settings.warnings().stream()
@@ -303,6 +303,7 @@ final class Agent {
                                             it ->
                                                     HttpListener.start(
                                                             it, settings.dataDir(), adminService));
+                    systemd.ready(group, adminService::status);
                     WarmUpCluster.begin();
                 }
                 log.info("ready; `flip status -s {}`", ShellQuoting.quoted(admin.get().socket()));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -39,6 +40,9 @@ public final class ProcessLauncher {
     static final int NOT_STARTED = 127;
     static final int INTERRUPTED = 130;
 
+    private static final Set<String> NOTIFY_VARIABLES =
+            Set.of("NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC");
+
     private ProcessLauncher() {}
 
     /**
@@ -64,12 +68,13 @@ public final class ProcessLauncher {
     }
 
     /**
-     * Prepares a script or a driver. It inherits no {@code FLIP_} variable, because it would take
-     * that for its own.
+     * Prepares a script or a driver. It inherits no {@code FLIP_} variable, and none of systemd's
+     * notifications, because it would take those for its own.
      */
     public static ProcessBuilder userProgram(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
         builder.environment().keySet().removeIf(name -> name.startsWith("FLIP_"));
+        builder.environment().keySet().removeAll(NOTIFY_VARIABLES);
         builder.environment().putIfAbsent("PATH", DEFAULT_PATH);
         return builder;
     }

@@ -42,10 +42,14 @@ public final class UnixDatagramSocket implements Closeable {
         this.descriptor = libc.socket(AF_UNIX, datagram, 0);
     }
 
-    /** Connects to a socket. */
+    /** Connects to a socket. A name that begins with @ is abstract: see unix(7). */
     public static UnixDatagramSocket connect(Path path) throws IOException {
         byte[] name = path.toString().getBytes(StandardCharsets.UTF_8);
-        byte[] address = new byte[Short.BYTES + name.length + 1];
+        boolean isAbstract = name.length > 0 && name[0] == '@';
+        if (isAbstract) {
+            name[0] = 0;
+        }
+        byte[] address = new byte[Short.BYTES + name.length + (isAbstract ? 0 : 1)];
         ByteBuffer.wrap(address).order(ByteOrder.nativeOrder()).putShort(AF_UNIX).put(name);
         UnixDatagramSocket socket = null;
         try {

@@ -113,6 +113,38 @@ class SystemdTest {
     }
 
     @Test
+    void theUnitIsReadyWithoutAQuorumFailsABadReloadAndRestartsAHungAgent() {
+        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
+        String file =
+                """
+                {"id": "web1", "key": "%s", "admin": {"socket": "/run/flip/own/admin"},
+                 "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["job"]},
+                             "web2": {"ip": "10.0.0.2", "port": 220}},
+                 "cluster": {"system": {"job": {"run": "/bin/sleep 600"}}}}
+                """
+                        .formatted(key);
+        host.write("/etc/flip/flip.json", file);
+        dropIn("WatchdogSec=4");
+
+        host.run("systemctl start flip; systemctl reload flip");
+        host.awaitSuccess(
+                "systemctl show -p StatusText flip | grep 'web1: critical, holds 0 of 1'");
+
+        host.write("/etc/flip/flip.json", file.replace("\"run\"", "\"runn\""));
+        host.run("! systemctl reload flip; systemctl is-active flip");
+        assertThat(host.run("grep '^flip: ' /run/flip.log")).contains("runn");
+        host.write("/etc/flip/flip.json", file);
+
+        // Only the node's thread stands still. The tracer ends with it.
+        String first = host.run("echo " + AGENT);
+        host.run(
+                "node=$(grep -lx flip-node /proc/%s/task/*/comm | cut -d/ -f5); strace -o /dev/null -e inject=all:delay_enter=60s -p $node >/dev/null 2>&1 &"
+                        .formatted(first));
+        host.awaitSuccess("systemctl is-active flip && test " + AGENT + " != " + first);
+        assertThat(host.run("systemctl show --value -p NRestarts flip")).isEqualTo("1");
+    }
+
+    @Test
     void aFolderElsewhereAndOtherScriptsWorkWithTheirDropIns() {
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         host.run("mkdir -m 700 /var/elsewhere /etc/flip/scripts");
@@ -139,7 +171,7 @@ class SystemdTest {
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.run("mount -o remount,size=1m /var; cat /dev/zero >/var/filling || true");
 
-        host.run("systemctl start flip");
+        host.run("! systemctl start flip");
 
         host.awaitSuccess("grep ERROR /run/flip.log");
         assertThat(host.run("cat /run/flip.log")).contains("full").doesNotContain("read-only");
@@ -202,6 +234,7 @@ mkdir -m 777 /var/notes; mkdir -m 755 /etc/flip/scripts
 """
 test ! -r /etc/flip/flip.json; test ! -w /run/flip/flip.sock
 grep -q 'CapPrm:.0*$' /proc/self/status
+test -z "${NOTIFY_SOCKET:-}${WATCHDOG_USEC:-}"
 echo checked >/dev/stderr
 echo "$(id -un) $(id -Gn) $HOME $PWD" >>"/var/notes/$FLIP_SYSTEM-$FLIP_EVENT"
 if [ "$FLIP_EVENT" = check ]; then setsid sleep 603 & echo $! >>/var/notes/strays; fi
