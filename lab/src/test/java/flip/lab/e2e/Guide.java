@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,12 +16,15 @@ record Guide(String text, Map<String, SystemdHost> hosts) {
     private static final String FOLDER = "/run/example";
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n# on (.*?)\n(.*?)```");
 
-    /** Reads a guide, and prepares the hosts as examples/README.md says. */
+    /** Reads a guide, and prepares the hosts as docs/start/prepare.md says. */
     static Guide prepare(String name, Map<String, SystemdHost> hosts) throws IOException {
         String key = SandboxTest.newKey();
-        String example = Repository.root().resolve("examples/" + name).toString();
+        Path example = Repository.root().resolve("examples/" + name);
         for (SystemdHost host : hosts.values()) {
-            Command.run("cp", "-r", example, "/proc/" + host.pid() + "/root" + FOLDER);
+            host.run("mkdir " + FOLDER);
+            if (Files.exists(example)) {
+                Command.run("cp", "-r", example + "/.", "/proc/" + host.pid() + "/root" + FOLDER);
+            }
             host.write("/etc/flip/key", key);
             host.write(
                     "/etc/default/flip",

@@ -3,8 +3,11 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,6 +28,39 @@ class GuidesTest {
 
     private final List<SystemdHost> owners = List.of(first, second);
     private final List<SystemdHost> servers = List.of(first, second, arbiter);
+
+    @Test
+    void threeAgentsOnOneMachineFailOverAndLeaveNoAddress() throws IOException {
+        String page = Files.readString(Repository.root().resolve("docs/start/one-machine.md"));
+        String commands =
+                Pattern.compile("(?s)```sh\n(.*?)```")
+                        .matcher(page)
+                        .results()
+                        .map(block -> block.group(1))
+                        .collect(Collectors.joining());
+
+        assertThat(first.run(commands))
+                .contains("192.168.0.1 moved from flip1 to flip, because flip1 is down")
+                .endsWith("the cluster is healthy; 192.168.0.1 is on flip1");
+        assertThat(first.run("ip address")).doesNotContain("192.168.0.");
+    }
+
+    @Test
+    void ownScriptsKeepEachWorkerOnOneServer() throws IOException {
+        Guide guide = prepare("scripts", "web");
+        connectBySwitch();
+
+        guide.follow("Set it up");
+        awaitWorkers(first, "billing");
+        awaitWorkers(second, "mail");
+
+        guide.follow("Try a failover");
+        awaitWorkers(first, "");
+        awaitWorkers(second, "billing mail");
+
+        guide.follow("Undo it");
+        awaitWorkers(second, "");
+    }
 
     @Test
     void haproxyAnswersFromABalancerThatWorks() throws IOException {
@@ -222,6 +258,12 @@ class GuidesTest {
 
     private static String sql(String statement) {
         return "su - postgres -c \"psql -XAtc '%s'\"".formatted(statement);
+    }
+
+    private static void awaitWorkers(SystemdHost host, String queues) {
+        host.awaitSuccess(
+                "test \"$(systemctl --state=active | grep -Po '^ *worker@\\K\\w+' | xargs)\" = '%s'"
+                        .formatted(queues));
     }
 
     private void awaitHealthy() {
