@@ -21,11 +21,14 @@ import picocli.CommandLine.ParameterException;
         usageHelpWidth = 100,
         description = {
             "Measures flip and keepalived by turns on network namespaces. Needs root.",
-            "Writes each part to the page at once, and leaves the other parts as they are."
+            "Writes each part to the page at once, and leaves the other parts as they are.",
+            "With crash and planned, it also draws the README's chart, docs/images/failover.svg.",
+            "If the page is not the one in docs, the chart is failover.svg beside the page."
         },
         footer = "Exit codes: 0 all measured, 1 a failure, 2 wrong usage or no means to measure.")
 final class BenchOptions {
     private static final int DEFAULT_IDLE_SECONDS = 600;
+    private static final String DOCS_PAGE = "docs/internals/benchmarks.md";
     private static final List<String> PARTS =
             List.of("crash", "planned", "isolation", "start", "idle");
     private static final List<String> CONTENDERS = List.of("flip", "keepalived");
@@ -47,11 +50,17 @@ final class BenchOptions {
     private Optional<Integer> idleSeconds = Optional.empty();
 
     @Option(
+            names = "--settle",
+            paramLabel = "SECONDS",
+            description = "Time before a crash or a planned move. Default: 60.")
+    private Optional<Integer> settleSeconds = Optional.empty();
+
+    @Option(
             names = "--out",
             paramLabel = "FILE",
             description = {
                 "The page. Default: docs/internals/benchmarks.md.",
-                "With --runs, --only or --idle: lab/target/benchmarks.md."
+                "With --runs, --only, --idle or --settle: lab/target/benchmarks.md."
             })
     private Optional<Path> out = Optional.empty();
 
@@ -79,6 +88,8 @@ final class BenchOptions {
         runs.ifPresent(it -> checkArgument(it > 0, "--runs needs a number above 0, not %s", it));
         idleSeconds.ifPresent(
                 it -> checkArgument(it > 0, "--idle needs a number above 0, not %s", it));
+        settleSeconds.ifPresent(
+                it -> checkArgument(it > 0, "--settle needs a number above 0, not %s", it));
         for (String part : parts) {
             checkArgument(PARTS.contains(part), "no part %s, but %s", part, PARTS);
         }
@@ -99,11 +110,27 @@ final class BenchOptions {
         return Duration.ofSeconds(idleSeconds.orElse(DEFAULT_IDLE_SECONDS));
     }
 
+    Duration settleTime() {
+        return settleSeconds.map(Duration::ofSeconds).orElse(BenchRunner.SETTLE_TIME);
+    }
+
     /** Returns the page to write. By default, a trial does not go to the documents. */
     Path out() {
-        boolean isTrial = runs.isPresent() || idleSeconds.isPresent() || !contenders.isEmpty();
-        String page = isTrial ? "lab/target/benchmarks.md" : "docs/internals/benchmarks.md";
+        boolean isTrial =
+                runs.isPresent()
+                        || idleSeconds.isPresent()
+                        || settleSeconds.isPresent()
+                        || !contenders.isEmpty();
+        String page = isTrial ? "lab/target/benchmarks.md" : DOCS_PAGE;
         return out.orElseGet(() -> Repository.root().resolve(page));
+    }
+
+    /** Returns the chart to write. It goes to the documents only if the page does. */
+    Path chart() {
+        Path root = Repository.root().toAbsolutePath().normalize();
+        return out().toAbsolutePath().normalize().equals(root.resolve(DOCS_PAGE))
+                ? root.resolve("docs/images/failover.svg")
+                : out().resolveSibling("failover.svg");
     }
 
     boolean wants(Benchmark part) {

@@ -20,10 +20,11 @@ final class BenchRunner {
      */
     private static final int RUNS_PER_TURN = 5;
 
-    /** Time for which a cluster stands before its first fault. */
+    /** Default time for which a cluster stands before its first fault. */
     static final Duration SETTLE_TIME = Duration.ofMinutes(1);
 
     private final Benchmark part;
+    private final Duration settleTime;
     private final List<ContenderSpec> contenderSpecs;
     private final Function<ContenderSpec, RunningContender> stands;
     private final Consumer<Duration> letPass;
@@ -33,11 +34,13 @@ final class BenchRunner {
 
     private BenchRunner(
             Benchmark part,
+            Duration settleTime,
             List<ContenderSpec> contenderSpecs,
             Function<ContenderSpec, RunningContender> stands,
             Consumer<Duration> letPass,
             PrintStream progress) {
         this.part = part;
+        this.settleTime = settleTime;
         this.contenderSpecs = contenderSpecs;
         this.stands = stands;
         this.letPass = letPass;
@@ -51,11 +54,13 @@ final class BenchRunner {
      */
     static Section measure(
             Benchmark part,
+            Duration settleTime,
             List<ContenderSpec> contenderSpecs,
             Function<ContenderSpec, RunningContender> stands,
             Consumer<Duration> letPass,
             PrintStream progress) {
-        return new BenchRunner(part, contenderSpecs, stands, letPass, progress).measure();
+        return new BenchRunner(part, settleTime, contenderSpecs, stands, letPass, progress)
+                .measure();
     }
 
     /** Runs in one turn of a part. */
@@ -68,7 +73,7 @@ final class BenchRunner {
         for (int first = 1; first <= part.runs(); first += runs) {
             turn(first, Math.min(part.runs(), first + runs - 1));
         }
-        return new Section(part, table, List.copyOf(failures));
+        return new Section(part, settleTime, table, List.copyOf(failures));
     }
 
     /** Does one turn of all contenders. They start together, and are measured one by one. */
@@ -82,7 +87,7 @@ final class BenchRunner {
             }
         }
         if (part.isFirstFault()) {
-            letPass.accept(SETTLE_TIME);
+            letPass.accept(settleTime);
         }
         started.forEach((contenderSpec, stand) -> measure(contenderSpec, stand, first, last));
     }

@@ -6,6 +6,9 @@ import java.util.List;
 
 /** Measures a crash of the owner's host, until its successor answers the client. */
 record CrashBenchmark(int runs) implements Benchmark {
+    static final String SILENCE = "owner's crash to an answer of its successor";
+    static final String MEMORY = "resident memory on the owner";
+
     @Override
     public String name() {
         return "crash";
@@ -15,7 +18,8 @@ record CrashBenchmark(int runs) implements Benchmark {
     public String about() {
         return """
         The owner's host crashes at a random moment. Its link, its processes and its addresses are gone at
-        once. The time runs from the owner's last answer to the client until the first answer of its successor.""";
+        once. The time runs from the owner's last answer to the client until the first answer of its successor.
+        Memory is read before the crash. It is the sum over all processes, so pages that they share count twice.""";
     }
 
     @Override
@@ -30,6 +34,8 @@ record CrashBenchmark(int runs) implements Benchmark {
 
     @Override
     public List<Samples> run(BenchFixture benchFixture, int number) {
+        Contender contender = benchFixture.contender();
+        double megabytes = contender.footprint(Contender.OWNER).residentBytes() / 1e6;
         benchFixture.waitForRandomPhase();
         long crashed = System.nanoTime();
         benchFixture.owner().crash();
@@ -38,9 +44,7 @@ record CrashBenchmark(int runs) implements Benchmark {
         Duration silence =
                 benchFixture.lab().answers().longestSilence(Contender.ADDRESS, crashed, answered);
         return List.of(
-                Samples.millis(
-                        "owner's crash to an answer of its successor",
-                        benchFixture.contender().name(),
-                        silence.toNanos()));
+                Samples.millis(SILENCE, contender.name(), silence.toNanos()),
+                new Samples(MEMORY, contender.name(), "MB", List.of(megabytes)));
     }
 }

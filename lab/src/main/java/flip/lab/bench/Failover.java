@@ -1,14 +1,19 @@
 package flip.lab.bench;
 
+import flip.lab.e2e.Command;
 import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Laboratory;
+import flip.lab.e2e.Repository;
 import flip.lab.measure.Contender;
 import flip.lab.measure.Keepalived;
 import flip.lab.measure.Page;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -33,6 +38,7 @@ public final class Failover {
             - keepalived is Debian's, on two servers, with VRRP 3 and priorities 150 and 100.
             - The last two columns divide the median and the worst of flip by those of keepalived. Below 1, flip is better.
               1000/1500/375 is compared with `advert_int 1`, and 100/150/50 with `advert_int 0.1`.
+            - A section shows the code of its date. Measure it again before you quote it.
             """
                     .formatted(QUESTION_PERIOD.toMillis());
 
@@ -51,6 +57,7 @@ public final class Failover {
     private final PrintStream out;
     private final PrintStream progress;
     private final SplittableRandom random;
+    private final List<Samples> measured = new ArrayList<>();
     private boolean failed;
 
     private Failover(BenchOptions options, PrintStream out, PrintStream progress, long seed) {
@@ -60,11 +67,12 @@ public final class Failover {
         this.random = new SplittableRandom(seed);
     }
 
-    public static void main(String[] words) {
+    public static void main(String[] words) throws IOException {
         System.exit(run(words, System.out, System.err));
     }
 
-    private static int run(String[] words, PrintStream out, PrintStream progress) {
+    private static int run(String[] words, PrintStream out, PrintStream progress)
+            throws IOException {
         BenchOptions options;
         try {
             options = BenchOptions.read(words);
@@ -87,7 +95,7 @@ public final class Failover {
         return new Failover(options, out, progress, seed).measureAll();
     }
 
-    private int measureAll() {
+    private int measureAll() throws IOException {
         List<Benchmark> parts = parts();
         Page page = new Page(options.out(), INTRODUCTION, SECTIONS);
         List<ContenderSpec> contenderSpecs = contenderSpecs();
@@ -96,13 +104,36 @@ public final class Failover {
                 measure(part, contenderSpecs.stream().filter(part::isFor).toList(), page);
             }
         }
+        drawChart();
         return failed ? 1 : 0;
+    }
+
+    private void drawChart() throws IOException {
+        Optional<FailoverChart> chart = FailoverChart.of(measured);
+        if (chart.isEmpty()) {
+            progress.println(
+                    "no chart is drawn: it needs all runs of crash and planned, with all contenders");
+            return;
+        }
+        String flip = Command.run(Repository.launcher().toString(), "--version").strip();
+        List<String> setup =
+                List.of(
+                        "%s on three servers, and keepalived %s on two."
+                                .formatted(flip, Keepalived.version()),
+                        "Measured %s in network namespaces on %d cores. Each fault hits a cluster that has stood for %d s."
+                                .formatted(
+                                        LocalDate.now(ZoneId.systemDefault()),
+                                        Runtime.getRuntime().availableProcessors(),
+                                        options.settleTime().toSeconds()));
+        Files.writeString(options.chart(), chart.get().draw(setup));
+        progress.println("the chart is written to " + options.chart());
     }
 
     private void measure(Benchmark part, List<ContenderSpec> contenderSpecs, Page page) {
         Section section =
                 BenchRunner.measure(
                         part,
+                        options.settleTime(),
                         contenderSpecs,
                         contenderSpec -> stand(contenderSpec, part),
                         BenchFixture::letPass,
@@ -113,6 +144,7 @@ public final class Failover {
             progress.println("nothing was measured of " + part.name());
             return;
         }
+        measured.addAll(section.table().rows());
         LocalDate today = LocalDate.now(ZoneId.systemDefault());
         String text = section.markdown(today, Runtime.getRuntime().availableProcessors());
         page.replace(part.name(), text);

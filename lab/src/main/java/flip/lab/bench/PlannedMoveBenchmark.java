@@ -8,6 +8,8 @@ import java.util.List;
 
 /** Measures a planned move: the owner's program is asked to end. */
 record PlannedMoveBenchmark(int runs) implements Benchmark {
+    static final String SILENCE = "planned move: longest silence";
+
     @Override
     public String name() {
         return "planned";
@@ -47,7 +49,7 @@ record PlannedMoveBenchmark(int runs) implements Benchmark {
         Duration doubled = lab.timeline().onSeveral(Contender.ADDRESS, asked, now);
         String name = benchFixture.contender().name();
         return List.of(
-                Samples.millis("planned move: longest silence", name, silence.toNanos()),
+                Samples.millis(SILENCE, name, silence.toNanos()),
                 Samples.millis("planned move: on no server", name, nowhere.toNanos()),
                 Samples.millis("planned move: on two servers", name, doubled.toNanos()));
     }

@@ -47,6 +47,10 @@ final class SamplesTable {
         rows.add(figures);
     }
 
+    List<Samples> rows() {
+        return List.copyOf(rows);
+    }
+
     boolean isEmpty() {
         return rows.isEmpty();
     }

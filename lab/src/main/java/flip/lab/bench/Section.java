@@ -1,10 +1,11 @@
 package flip.lab.bench;
 
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
 
 /** Results of one part, as a section of the page. */
-record Section(Benchmark part, SamplesTable table, List<String> failures) {
+record Section(Benchmark part, Duration settleTime, SamplesTable table, List<String> failures) {
     boolean isEmpty() {
         return table.isEmpty();
     }
@@ -35,7 +36,7 @@ record Section(Benchmark part, SamplesTable table, List<String> failures) {
         }
         if (part.isFirstFault()) {
             return "%d runs of each contender, by turns. Each is the first fault of a cluster that has stood for %d s."
-                    .formatted(part.runs(), BenchRunner.SETTLE_TIME.toSeconds());
+                    .formatted(part.runs(), settleTime.toSeconds());
         }
         return "%d runs of each contender, in turns of %d. All start anew for each turn."
                 .formatted(part.runs(), BenchRunner.runsPerTurn(part));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,20 +56,21 @@ class BenchRunnerTest {
 
     @Test
     void eachFirstFaultIsThatOfAClusterThatHasStood() {
-        measure(new CrashBenchmark(2), "");
+        Section section = measure(new CrashBenchmark(2), "");
 
+        assertThat(text(section)).contains("has stood for 20 s");
         assertThat(done)
                 .containsExactly(
                         "flip on",
                         "keepalived on",
-                        "PT1M",
+                        "PT20S",
                         "flip 1",
                         "flip off",
                         "keepalived 1",
                         "keepalived off",
                         "flip on",
                         "keepalived on",
-                        "PT1M",
+                        "PT20S",
                         "flip 2",
                         "flip off",
                         "keepalived 2",
@@ -123,6 +125,7 @@ class BenchRunnerTest {
     private Section measure(Benchmark part, String... failing) {
         return BenchRunner.measure(
                 part,
+                Duration.ofSeconds(20),
                 List.of(FLIP, KEEPALIVED),
                 contenderSpec -> new FakeStand(contenderSpec, List.of(failing)),
                 time -> done.add(time.toString()),
