@@ -303,6 +303,7 @@ final class Agent {
                                             it ->
                                                     HttpListener.start(
                                                             it, settings.dataDir(), adminService));
+                    systemd.linkSocket(admin.get().socket());
                     systemd.ready(group, adminService::status);
                     WarmUpCluster.begin();
                 }

@@ -9,6 +9,8 @@ import flip.agent.os.Threads;
 import flip.agent.os.UnixDatagramSocket;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -40,6 +42,7 @@ final class SystemdNotifier {
     private static final Logger log = LoggerFactory.getLogger("flip.agent");
 
     private final Optional<Path> socket;
+    private final Optional<Path> runtimeDirectory;
     private final Duration period;
 
     /** Has no thread until the first message. */
@@ -57,6 +60,10 @@ final class SystemdNotifier {
                 Optional.ofNullable(environment.get("NOTIFY_SOCKET"))
                         .filter(it -> !it.isEmpty())
                         .map(Path::of);
+        runtimeDirectory =
+                Optional.ofNullable(environment.get("RUNTIME_DIRECTORY"))
+                        .filter(it -> socket.isPresent())
+                        .map(it -> Path.of(it.split(":", 2)[0]));
         period =
                 Optional.ofNullable(environment.get("WATCHDOG_USEC"))
                         .map(Longs::tryParse)
@@ -66,6 +73,24 @@ final class SystemdNotifier {
                                                 Math.max(1, it / 1000 / HEARTBEATS_PER_TIMEOUT)))
                         .filter(it -> it.compareTo(MAX_PERIOD) < 0)
                         .orElse(MAX_PERIOD);
+    }
+
+    /**
+     * Links the usual path to a management socket that is elsewhere. So {@code systemctl reload}
+     * finds the agent even when its file is broken. systemd removes the link with its folder.
+     */
+    void linkSocket(Path adminSocket) {
+        Optional<Path> link =
+                runtimeDirectory
+                        .map(it -> it.resolve("flip.sock"))
+                        .filter(it -> Files.notExists(it, LinkOption.NOFOLLOW_LINKS));
+        if (link.isPresent()) {
+            try {
+                Files.createSymbolicLink(link.get(), adminSocket.toAbsolutePath());
+            } catch (IOException e) {
+                log.warn("`systemctl reload` will not find this agent: {}", e.toString());
+            }
+        }
     }
 
     /**

@@ -135,11 +135,13 @@ class SystemdTest {
         assertThat(host.run("grep '^flip: ' /run/flip.log")).contains("runn");
         host.write("/etc/flip/flip.json", file);
 
-        // Only the node's thread stands still. The tracer ends with it.
+        // Only the node's thread stands still.
         String first = host.run("echo " + AGENT);
         host.run(
-                "node=$(grep -lx flip-node /proc/%s/task/*/comm | cut -d/ -f5); strace -o /dev/null -e inject=all:delay_enter=60s -p $node >/dev/null 2>&1 &"
+                "node=$(grep -lx flip-node /proc/%s/task/*/comm | cut -d/ -f5); strace -o /dev/null -e inject=all:delay_enter=60s -p $node >/dev/null 2>&1 & echo $! >/run/tracer"
                         .formatted(first));
+        host.awaitSuccess("test $(systemctl show --value -p Result flip) = watchdog");
+        host.run("kill -KILL $(cat /run/tracer) || true"); // It would hold the dead thread.
         host.awaitSuccess("systemctl is-active flip && test " + AGENT + " != " + first);
         assertThat(host.run("systemctl show --value -p NRestarts flip")).isEqualTo("1");
     }

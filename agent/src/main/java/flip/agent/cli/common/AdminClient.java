@@ -11,9 +11,6 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import flip.agent.api.StatusReport;
-import flip.agent.config.ConfigurationFile;
-import flip.agent.config.LocalIdSource;
-import flip.agent.config.ReadResult;
 import flip.agent.os.FileAccess;
 import flip.agent.os.TextSanitizer;
 import java.io.IOException;
@@ -213,18 +210,7 @@ public final class AdminClient {
                             + others.stream().map(Path::toString).collect(joining(", ")),
                     false);
         }
-        return others.isEmpty() ? configuredSocket().orElse(DEFAULT_SOCKET) : others.get(0);
-    }
-
-    /** The socket of the usual file, which may name its own. `systemctl reload` must find it. */
-    private static Optional<Path> configuredSocket() {
-        return ConfigurationFile.read(
-                                Path.of(ConfigurationFile.DEFAULT_PATH),
-                                LocalIdSource.of(Optional.empty()),
-                                false)
-                        instanceof ReadResult.Accepted accepted
-                ? Optional.of(accepted.settings().adminSocket())
-                : Optional.empty();
+        return others.isEmpty() ? DEFAULT_SOCKET : others.get(0);
     }
 
     /** The sockets of agents that share a host. Each has the id of its server as its name. */
