@@ -2,15 +2,17 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /** What bin/package makes. Each package is made once in a run, when a test first needs it. */
 final class Packages {
     /** The version of this source tree. */
-    static final String VERSION =
-            Command.run(Repository.launcher().toString(), "--version").strip().split(" ", -1)[1];
+    static final String VERSION = readVersion();
 
     /** A higher version of the same sources, for upgrades. */
     static final String NEXT_VERSION = "99.0.0-rc1";
@@ -35,6 +37,19 @@ final class Packages {
     static Path archive(String version) {
         String processor = Command.run("uname", "-m").strip();
         return make("tar", version, "flip-" + version + "-linux-" + processor + ".tar.gz");
+    }
+
+    private static String readVersion() {
+        try {
+            return Pattern.compile("<version>(.*)</version>")
+                    .matcher(Files.readString(Repository.root().resolve("pom.xml")))
+                    .results()
+                    .findFirst()
+                    .orElseThrow()
+                    .group(1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static synchronized Path make(String format, String version, String name) {
