@@ -11,7 +11,7 @@ RUN --mount=type=bind,target=/dist \
     tar -xzf "/dist/$ARCHIVE" -C /usr/local --strip-components=1 --no-overwrite-dir \
     && mkdir /etc/flip /var/cache/flip \
     && mkdir -m 700 /var/lib/flip \
-    && flip --version
+    && FLIP_ARCHIVE=now flip --version
 
 VOLUME /var/lib/flip
 # tini collects the processes that scripts leave behind. Only the agent gets the TERM, and hands over.

@@ -10,7 +10,11 @@ has_systemd() {
 # An agent that waits for its next start counts, too.
 is_running() {
     has_systemd || return 1
-    case $(systemctl show --value --property ActiveState flip.service) in
+    # An agent that is ending still needs its files. Only afterwards does systemd tell whether it starts again.
+    while state=$(systemctl show --value --property ActiveState flip.service) && [ "$state" = deactivating ]; do
+        sleep 1
+    done
+    case $state in
     active | activating | reloading) return 0 ;;
     *) return 1 ;;
     esac

@@ -73,6 +73,7 @@ class PackagesTest {
         guide("guides/upgrade.md").follow("Go back");
         assertAllRun(VERSION);
 
+        web1.run("systemctl kill --signal=KILL flip"); // A crash leaves more than a stop.
         remove(".deb");
         assertThat(web1.run("nft list tables")).isEmpty();
     }
@@ -117,11 +118,18 @@ class PackagesTest {
 
         web1.run("systemctl stop flip; dpkg -i " + next);
         assertThat(web1.run(AGENT)).isEqualTo("0");
+
+        String untouched = web2.run(AGENT);
+        web2.write("/usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101");
+        assertThat(web2.run("chmod +x /usr/sbin/policy-rc.d; dpkg -i " + next))
+                .contains("flip still runs");
+        assertThat(web2.run(AGENT)).isEqualTo(untouched);
     }
 
     @Test
-    void removingTheDebStopsTheAgentAndKeepsConfigurationAndState() throws IOException {
+    void removingTheDebStopsTheAgentAndKeepsItsFilesAndGuardedAddresses() throws IOException {
         install(".deb", Packages::deb);
+        web2.run("nft 'table inet flip_00_leases { set guarded4 { type ipv4_addr; elements = { 10.0.0.51 }; }; }'");
 
         web1.run("apt-get remove -y flip");
 
@@ -129,6 +137,10 @@ class PackagesTest {
         assertThat(web1.run("ip -o address; nft list tables; ps -e"))
                 .doesNotContain("10.0.0.50", "flip_", "java");
         web1.run("test -s /etc/flip/flip.json; ls /var/lib/flip/*; test ! -e /usr/lib/flip");
+
+        web2.run("apt-get remove -y flip");
+
+        assertThat(web2.run("nft list tables")).isEqualTo("table inet flip_00_leases");
     }
 
     /** Follows the guide up to a healthy cluster. */
