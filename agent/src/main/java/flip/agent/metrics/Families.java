@@ -23,21 +23,21 @@ final class Families {
     private final Map<Metric, HistogramSnapshot.Builder> histograms = new EnumMap<>(Metric.class);
 
     /** Adds a series to a gauge or a counter. */
-    void add(Metric metric, double value, String... labelValues) {
+    void add(Metric metric, Number value, String... labelValues) {
         Labels labels = labels(metric, labelValues);
         switch (metric.type()) {
             case GAUGE ->
                     gauges.computeIfAbsent(metric, it -> GaugeSnapshot.builder())
                             .dataPoint(
                                     GaugeDataPointSnapshot.builder()
-                                            .value(value)
+                                            .value(value.doubleValue())
                                             .labels(labels)
                                             .build());
             case COUNTER ->
                     counters.computeIfAbsent(metric, it -> CounterSnapshot.builder())
                             .dataPoint(
                                     CounterDataPointSnapshot.builder()
-                                            .value(value)
+                                            .value(value.doubleValue())
                                             .labels(labels)
                                             .build());
             case HISTOGRAM -> throw new AssertionError(metric + " is a histogram");
