@@ -2,8 +2,11 @@ package flip.agent.api;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import flip.agent.api.AdminCommand.AddData;
 import flip.agent.api.AdminCommand.AddKey;
 import flip.agent.api.AdminCommand.AddServer;
@@ -35,6 +38,10 @@ public record CommandRequest(
         AdminCommand command, String remark, Optional<Long> revision, boolean dryRun) {
     private record Syntax<T extends AdminCommand>(
             String name, Class<T> type, Function<RequestFields, T> reader) {}
+
+    /** The values of missing fields. */
+    private static final ImmutableList<JsonElement> DEFAULTS =
+            ImmutableList.of(new JsonPrimitive(""), new JsonPrimitive(false), new JsonArray());
 
     private static final ImmutableList<Syntax<?>> COMMANDS =
             ImmutableList.of(
@@ -171,13 +178,17 @@ public record CommandRequest(
         return !(command instanceof AdminCommand.Order);
     }
 
-    /** The body that {@link #of} reads. */
+    /**
+     * The body that {@link #of} reads. It lacks the unused fields, which an older agent may not
+     * know.
+     */
     public String toJson() {
         JsonObject json = JsonParser.parseString(ApiJson.write(command)).getAsJsonObject();
         json.addProperty("command", name());
         json.addProperty("author", remark);
         revision.ifPresent(it -> json.addProperty("revision", it));
         json.addProperty("dry_run", dryRun);
+        json.entrySet().removeIf(it -> DEFAULTS.contains(it.getValue()));
         return ApiJson.write(json);
     }
 }

@@ -2,7 +2,9 @@ package flip.agent.cli;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Range;
+import com.google.gson.JsonObject;
 import flip.agent.api.ApiJson;
+import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Failover;
 import flip.agent.cli.common.AdminClient;
@@ -12,9 +14,13 @@ import flip.agent.cli.common.Terminal;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,6 +77,7 @@ final class EventsCommand implements Callable<Integer> {
     @Mixin private AdminClient client = new AdminClient();
 
     private long lastId;
+    private final Set<String> unknownCodes = new HashSet<>();
     private boolean printed;
 
     @Override
@@ -125,16 +132,14 @@ final class EventsCommand implements Callable<Integer> {
 
     private void printNew(Range<Instant> period) throws CliException {
         while (true) {
-            EventRecord[] events =
-                    client.get("/v1/events?after=" + lastId)
-                            .as(text -> ApiJson.read(text, EventRecord[].class));
-            if (events.length == 0) {
+            long before = lastId;
+            List<EventRecord> events = client.get("/v1/events?after=" + lastId).as(this::readKnown);
+            if (lastId == before) {
                 return;
             }
             int columns = Terminal.columns();
             List<Failover> failovers = filter.hasDatum() ? WhyCommand.failovers(client) : List.of();
             for (EventRecord event : events) {
-                lastId = event.id();
                 if ((details || !event.code().isDetail())
                         && period.contains(Instant.parse(event.time()))
                         && filter.matches(event, failovers)) {
@@ -149,6 +154,32 @@ final class EventsCommand implements Callable<Integer> {
             }
         }
     }
+
+    /**
+     * Reads the next events, and notes the last id. A newer agent may have codes that are not known
+     * here.
+     */
+    private List<EventRecord> readKnown(String answer) {
+        List<EventRecord> known = new ArrayList<>();
+        for (JsonObject item : ApiJson.read(answer, JsonObject[].class)) {
+            Head head = ApiJson.read(item.toString(), Head.class);
+            lastId = head.id();
+            if (Stream.of(EventCode.values()).anyMatch(it -> it.label().equals(head.code()))) {
+                known.add(ApiJson.read(item.toString(), EventRecord.class));
+            } else if (unknownCodes.add(head.code())) {
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                "flip: the agent is newer than this command, so its "
+                                        + head.code()
+                                        + " events are left out");
+            }
+        }
+        return known;
+    }
+
+    /** The part of an event that every version can read. */
+    private record Head(long id, String code) {}
 
     private String line(EventRecord event) {
         return "%s  %-7s  %s%s"

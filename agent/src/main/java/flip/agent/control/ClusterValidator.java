@@ -228,14 +228,21 @@ public final class ClusterValidator {
         }
     }
 
-    private String check(String text) {
+    /** Returns why a text cannot work on this server; empty if it can. */
+    String check(String text) {
         ClusterSpec before =
                 cluster.agreed().map(Agreed::clusterSpec).orElse(host.settings().clusterSpec());
         String refusal;
         try {
+            ClusterSpec next = new AgreedSpecReader(host.self()).read(text);
+            // The reader leaves out what it does not know. Under such a configuration, this server
+            // could hold nothing.
             refusal =
-                    host.whyNotOffered(before, new AgreedSpecReader(host.self()).read(text))
-                            .orElse("");
+                    next.configuration().text().equals(text)
+                            ? host.whyNotOffered(before, next).orElse("")
+                            : "is refused by "
+                                    + host.self()
+                                    + ", whose version of flip does not know all that is in it: upgrade that server first";
         } catch (IllegalArgumentException e) {
             refusal =
                     "is refused by "

@@ -1,8 +1,11 @@
 package flip.agent.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
+import com.sun.net.httpserver.HttpServer;
+import flip.agent.api.ApiJson;
 import flip.agent.api.EventCode;
 import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
@@ -11,6 +14,8 @@ import flip.agent.http.AdminServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,6 +74,39 @@ class EventsCommandTest {
         assertThat(lines("--follow", "--json"))
                 .map(line -> new Gson().fromJson(line, EventRecord.class))
                 .containsExactly(OLD, RECENT, LATER);
+    }
+
+    @Test
+    void aCodeOfANewerAgentIsNamedAndLeftOut() throws IOException {
+        String later = ApiJson.writeLine(LATER).replace("server_unfit", "of_tomorrow");
+        byte[] events = ("[" + ApiJson.writeLine(RECENT) + "," + later + "]").getBytes(UTF_8);
+        HttpServer agent =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        agent.createContext(
+                "/v1/events",
+                exchange -> {
+                    byte[] body =
+                            exchange.getRequestURI().getQuery().equals("after=3")
+                                    ? "[]".getBytes(UTF_8)
+                                    : events;
+                    exchange.getResponseHeaders().add("Content-Type", "application/json");
+                    exchange.sendResponseHeaders(200, body.length);
+                    exchange.getResponseBody().write(body);
+                    exchange.close();
+                });
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        String[] words = {"events", "-u", "http://localhost:" + agent.getAddress().getPort()};
+
+        agent.start();
+        try {
+            assertThat(Commands.run(words, (config, id) -> 0, out, out)).as("%s", text).isZero();
+        } finally {
+            agent.stop(0);
+        }
+
+        assertThat(text.toString())
+                .contains(RECENT.message(), "its of_tomorrow events are left out");
     }
 
     /** Runs the command for a reader that leaves after the last event. */

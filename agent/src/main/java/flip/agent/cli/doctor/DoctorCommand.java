@@ -24,6 +24,7 @@ import java.io.PrintWriter;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,8 +163,9 @@ public final class DoctorCommand implements Callable<Integer> {
 
     /** Only the running agent knows whether its HTTP port, certificate and syslog work. */
     private static List<Finding> monitoring(StatusReport report) {
+        // The code of a later version is null, which Set.of refuses to look for.
         Set<ProblemCode> codes =
-                Set.of(
+                EnumSet.of(
                         ProblemCode.HTTP_UNAVAILABLE,
                         ProblemCode.CERTIFICATE_EXPIRED,
                         ProblemCode.CERTIFICATE_EXPIRING,
