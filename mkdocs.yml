@@ -59,6 +59,7 @@ nav:
       - Commands: docs/reference/commands.md
       - Metrics: docs/reference/metrics.md
       - Events and failovers: docs/reference/events.md
+      - Compatibility: docs/reference/compatibility.md
       - The HTTP API: docs/reference/api.md
       - The election socket: docs/reference/elections.md
       - Java client: clients/java/README.md
@@ -77,6 +78,7 @@ nav:
   - Internals:
       - Architecture: ARCHITECTURE.md
       - Contributing: CONTRIBUTING.md
+      - Frozen samples: compatibility/README.md
       - Design: docs/internals/design.md
       - How elections work: docs/internals/elections.md
       - Decisions: docs/internals/decisions.md

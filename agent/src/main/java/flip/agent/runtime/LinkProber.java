@@ -183,7 +183,7 @@ final class LinkProber implements AutoCloseable {
         }
     }
 
-    private static String payload(ServerId sender) {
+    static String payload(ServerId sender) {
         return "link probe of " + sender.value();
     }
 

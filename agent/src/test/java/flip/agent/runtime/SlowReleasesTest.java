@@ -3,6 +3,7 @@ package flip.agent.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
+import flip.agent.compatibility.Release;
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.protocol.ServerId;
 import flip.systems.Run;
@@ -11,6 +12,8 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +55,18 @@ class SlowReleasesTest {
                         took,
                         Supervision.NONE));
         releases.ended(1, new RunOutcome.Succeeded(took));
+    }
+
+    @Test
+    void theFileIsWrittenAsInEachRelease() throws IOException {
+        try (SlowReleases releases = new SlowReleases(folder)) {
+            releases.use(SPEC);
+            run(releases, Verb.ALIVE, 1);
+            run(releases, Verb.DOWN, 412);
+        }
+
+        Release.assertKeptSinceEach(
+                "slow-releases.list", Files.readAllLines(folder.resolve("slow-releases")));
     }
 
     @Test

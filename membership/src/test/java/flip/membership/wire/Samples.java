@@ -2,9 +2,11 @@ package flip.membership.wire;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Range;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
@@ -31,8 +33,13 @@ import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** Fixed samples: one message of each kind. */
+/**
+ * Fixed samples: one message of each kind. They are the meaning of the bytes in the folder
+ * compatibility, so their values stay.
+ */
 public final class Samples {
     public static final ServerId FLIP = new ServerId("flip");
     static final ServerId FLIP1 = new ServerId("flip1");
@@ -46,6 +53,10 @@ public final class Samples {
     }
 
     static Header header() {
+        return header(ImmutableSet.of());
+    }
+
+    private static Header header(ImmutableSet<Header.Problem> problems) {
         return new Header(
                 FLIP,
                 0x0102030405060708L,
@@ -59,7 +70,7 @@ public final class Samples {
                 new ConfigVersion(0, 0x7fffffffffffffffL),
                 Header.Wants.UP,
                 true,
-                ImmutableSet.of(),
+                problems,
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE);
@@ -188,7 +199,95 @@ public final class Samples {
         bodies().forEach((name, body) -> all.put(name, new Message(header(), body)));
         Message ping = new Message(header(), new Message.Ping());
         all.put("relay", new Message(header(), new Message.Relay(FLIP2, ping)));
+        Message ack = new Message(header(), new Message.Ack(5, LeaseGrant.NONE));
+        all.put("relay-of-an-ack", new Message(header(), new Message.Relay(FLIP2, ack)));
+        all.put("ping-with-all-marks", new Message(markedHeader(), new Message.Ping()));
+        all.put(
+                "chosen-with-conditions",
+                new Message(header(), new Message.Chosen(viewWithConditions())));
+        all.put("promised-with-all-reasons", new Message(header(), promisedWithAllReasons()));
+        for (Header.Problem problem : Header.Problem.values()) {
+            all.put(
+                    "ping-with-" + problem,
+                    new Message(header(ImmutableSet.of(problem)), new Message.Ping()));
+        }
         return all.buildOrThrow();
+    }
+
+    private static Header markedHeader() {
+        return new Header(
+                FLIP1,
+                -2,
+                4,
+                5,
+                6,
+                7,
+                8,
+                9,
+                -1,
+                new ConfigVersion(10, 11),
+                Header.Wants.OUT,
+                false,
+                ImmutableSet.of(Header.Problem.DETOUR, Header.Problem.OUTDATED_SETTINGS),
+                Duration.ofMillis(12),
+                new ReleaseProgress(
+                        9,
+                        ImmutableRangeSet.unionOf(
+                                List.of(Range.closedOpen(1, 3), Range.closedOpen(200, 201)))),
+                new OverdueGroups(10, ImmutableList.of(0, 300)));
+    }
+
+    private static View viewWithConditions() {
+        ServerConditions conditions =
+                new ServerConditions(
+                        ImmutableSortedMap.of(
+                                "a",
+                                        new HealthCondition(
+                                                Fitness.FIT, "", false, 0, ServiceRole.PRIMARY),
+                                "b", new HealthCondition(Fitness.WAITING, "b", false),
+                                "c", new HealthCondition(Fitness.FALLING, "c", false),
+                                "d", new HealthCondition(Fitness.RISING, "d", true),
+                                "e", new HealthCondition(Fitness.UNFIT, "é", false)),
+                        ImmutableSortedSet.of(),
+                        ImmutableSortedSet.of());
+        return new View(
+                1,
+                2,
+                3,
+                new ConfigVersion(4, 5),
+                Duration.ofMillis(6),
+                2,
+                new ServerStates(
+                        ImmutableSortedMap.of(
+                                FLIP,
+                                        new ServerState(
+                                                new Incarnation(11, 3),
+                                                ServerState.State.UP,
+                                                true,
+                                                true),
+                                FLIP1,
+                                        new ServerState(
+                                                new Incarnation(12, 4),
+                                                ServerState.State.UP,
+                                                true))),
+                ImmutableSortedSet.of(),
+                ImmutableSortedMap.of(FLIP, conditions(), FLIP1, conditions),
+                View.NONE.recoveryHistory());
+    }
+
+    private static Message.Promised promisedWithAllReasons() {
+        ImmutableList<Vote> votes =
+                Stream.of(
+                                Vote.Reason.STARTED,
+                                Vote.Reason.NOT_REACHED,
+                                Vote.Reason.NOT_FITTING,
+                                Vote.Reason.SELF,
+                                Vote.Reason.CONFIGURATION,
+                                Vote.Reason.FORMING,
+                                Vote.Reason.NOT_ASKED)
+                        .map(Vote.Opposed::new)
+                        .collect(ImmutableList.toImmutableList());
+        return new Message.Promised(ROUND, ROUND.ballot(), view(), view(), votes);
     }
 
     private static ImmutableMap<String, Message.Body> bodies() {
