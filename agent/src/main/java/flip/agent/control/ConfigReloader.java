@@ -1,6 +1,5 @@
 package flip.agent.control;
 
-import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.CommandException;
 import flip.agent.api.EventCode;
@@ -110,7 +109,9 @@ public final class ConfigReloader implements Runnable {
         try {
             return Uninterruptibles.getUninterruptibly(reload(), TIMEOUT);
         } catch (ExecutionException e) {
-            Throwables.throwIfInstanceOf(Throwables.getRootCause(e), CommandException.class);
+            if (e.getCause() instanceof CommandException cause) {
+                throw cause;
+            }
             throw new IllegalStateException("the reload has failed", e);
         } catch (TimeoutException e) {
             throw new CommandException(
