@@ -41,6 +41,7 @@ nav:
           - Maintenance: docs/guides/maintenance.md
           - Changing a running cluster: docs/guides/changes.md
           - Deploy from git: docs/guides/deploy.md
+          - Ansible: docs/guides/ansible.md
           - Upgrade: docs/guides/upgrade.md
           - The service and its sandbox: docs/guides/systemd.md
       - Switch to it:

@@ -4,6 +4,7 @@
 #   systemd-host.sh SCRATCH_FOLDER
 #
 # If FLIP_DEB names a package, the host has its files. Otherwise a test can install one, with apt or rpm.
+# If HOST_NETNS names a namespace of `ip netns`, the host has that network. Otherwise it gets an empty one.
 # The host sees the files of this machine, but writes only to memory. No unit of the distribution runs.
 set -eu
 folder=$1
@@ -43,7 +44,9 @@ outside() {
 
 enter() {
 	echo $$ >"$1/cgroup.procs"
-	exec unshare --pid --mount --net --cgroup --uts --ipc --kill-child sh "$0" "$folder"
+	network='unshare --net'
+	[ -z "${HOST_NETNS:-}" ] || network="nsenter --net=/run/netns/$HOST_NETNS"
+	exec $network unshare --pid --mount --cgroup --uts --ipc --kill-child sh "$0" "$folder"
 }
 
 mount_root() {

@@ -40,6 +40,15 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext test) throws IOException {
+        boot("");
+    }
+
+    /** Boots the host in the network of a host of the laboratory. The caller must shut it down. */
+    void bootAs(Host host) throws IOException {
+        boot(host.namespace().name());
+    }
+
+    private void boot(String namespace) throws IOException {
         Path folder = Repository.newScratch("systemd");
         Path log = folder.resolve("boot.log");
         String deb = hasFlip ? Packages.deb().toString() : "";
@@ -47,6 +56,7 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
                 new ProcessBuilder(
                                 "env",
                                 "FLIP_DEB=" + deb,
+                                "HOST_NETNS=" + namespace,
                                 "sh",
                                 SCRIPT.toString(),
                                 folder.toString())
@@ -89,6 +99,10 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
             System.err.println(
                     attempt("systemctl status flip || true; cat /run/flip.log").output());
         }
+        shutDown();
+    }
+
+    void shutDown() throws IOException, InterruptedException {
         Process script = started.orElseThrow();
         script.getOutputStream().close();
         assertThat(script.waitFor(ClusterExtension.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();

@@ -1,0 +1,315 @@
+package flip.lab.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Runs the example playbook with Debian's ansible-core, against hosts under systemd. An
+ * installation takes a minute, so each test takes one cluster through several plays.
+ */
+@NeedsNamespaces
+@Tag("long")
+@Isolated
+@Timeout(value = 40, unit = TimeUnit.MINUTES)
+class AnsibleTest {
+    private static final String ADDRESS = "192.168.0.50";
+    private static final String ADDED_ADDRESS = "192.168.0.51";
+    private static final String FILE = "templates/flip.json";
+    private static final String VARIABLES = "group_vars/flip/vars.yml";
+    private static final Duration MAX_SILENCE = Duration.ofMillis(500);
+
+    /** Lists the files of a host, without those that apt, dpkg and systemd keep for themselves. */
+    private static final String LIST_FILES =
+            "find /etc /usr /var /run /tmp | grep -Ev '^(/var/(cache/(apt|debconf|man)|lib/(apt|dpkg)|log)|/run/systemd|/tmp/ansible)(/|$)|^/var/lib/systemd$' | sort -S 200M";
+
+    private final Laboratory lab =
+            Laboratory.open(
+                    List.of("web1", "web2", "arbiter", "web3"),
+                    List.of(ADDRESS),
+                    Duration.ofMillis(10));
+    private final Map<String, SystemdHost> servers = new LinkedHashMap<>();
+    private final AnsibleProject project = new AnsibleProject();
+
+    AnsibleTest() throws IOException {}
+
+    @BeforeEach
+    void bootThreeHosts() throws IOException {
+        for (String name : List.of("web1", "web2", "arbiter")) {
+            boot(name);
+        }
+        project.replace(FILE, "10.0.0.50", ADDRESS);
+        project.replace(FILE, "10.0.0.", Hosts.NET);
+        project.write(VARIABLES, "flip_package_file: " + Packages.deb() + "\n");
+    }
+
+    @AfterEach
+    void shutDown() throws IOException, InterruptedException {
+        try (lab) {
+            for (SystemdHost server : servers.values()) {
+                server.shutDown();
+            }
+        }
+    }
+
+    @Test
+    void theRoleInstallsUpgradesAndLeavesNothing() throws IOException {
+        onAll(LIST_FILES + " >/dev/files-before");
+
+        assertThat(changes(project.play("--check"))).isPositive();
+        assertFilesAsBefore();
+        project.play();
+        server("web1").run("flip status; systemctl is-enabled flip");
+        awaitAnswerFrom("web1");
+        assertThat(changes(project.play())).isZero();
+
+        project.replace(
+                VARIABLES,
+                Packages.deb().toString(),
+                Packages.deb(Packages.NEXT_VERSION).toString());
+        anUpgradeWaitsForADrainedServer();
+        anUpgradeKeepsTheAddressServed();
+        aHungAgentIsRestarted();
+
+        Command.Result purge =
+                project.run(
+                        "ansible", "flip", "-m", "apt", "-a", "name=flip state=absent purge=true");
+        assertThat(purge.exitCode()).as(purge.output()).isZero();
+        assertFilesAsBefore();
+        assertThat(
+                        onAll(
+                                "nft list tables; getent group flip-elect || true; ps -o args= -C java || true"))
+                .containsOnly("");
+        assertThat(lab.timeline().holders(ADDRESS)).isEmpty();
+    }
+
+    @Test
+    void aFileComesIntoForceOrChangesNothing() throws IOException {
+        project.play();
+        awaitAnswerFrom("web1");
+        long start = System.nanoTime();
+        List<String> agents = agents();
+
+        assertRefused("\"eth0\"},", "\"eth0\"}", "/dev/stdin:13");
+        assertRefused("\"eth0\"", "\"eth9\"", "names the interface eth9");
+        // The server that applies the file has nothing against it.
+        server("web1").run("ip link add eth8 type veth");
+        assertRefused(
+                "\"driver\"",
+                "\"health\": [{\"interface\": \"eth8\"}], \"driver\"",
+                "this host has no interface eth8");
+        assertThat(project.failingPlay("-e", "flip_key=" + SandboxTest.newKey()))
+                .contains("flip_key is not a key of this cluster");
+        thePreviousFileRollsBack();
+        aChangeByCommandIsUndoneOnlyOnPurpose();
+
+        assertThat(agents()).isEqualTo(agents);
+        assertThat(lab.timeline().since(start)).noneMatch(it -> it.address().equals(ADDRESS));
+    }
+
+    @Test
+    void serversAreRestartedAndAddedByTheFile() throws IOException {
+        project.replace("site.yml", "  roles:", "  serial: 1\n  roles:");
+        project.play();
+        awaitAnswerFrom("web1");
+        project.replace("site.yml", "  serial: 1\n", "");
+
+        aSettingOfOneServerRestartsEachInTurn();
+        aFailedRestartStopsTheRoll();
+
+        project.replace(FILE, "2\", \"port\": 2200", "2\", \"port\": 2201");
+        assertThat(project.play()).contains("Restart web2").doesNotContain("Restart web1");
+
+        boot("web3");
+        project.replace(
+                FILE,
+                "\"arbiter\":",
+                "\"web3\": {\"ip\": \"%s\", \"port\": 2200, \"systems\": [\"ip\"]},\n\"arbiter\":"
+                        .formatted(lab.host("web3").ip()));
+        project.play();
+        server("web3").run("flip wait --ready --timeout 0s; flip move " + ADDRESS + " web3");
+        awaitAnswerFrom("web3");
+    }
+
+    private void anUpgradeWaitsForADrainedServer() throws IOException {
+        List<String> agents = agents();
+        server("web2").run("flip drain web2");
+
+        assertThat(project.failingPlay()).contains("cannot spare web1", "web2 is drained");
+
+        assertThat(agents()).isEqualTo(agents);
+        assertThat(onAll("flip --version")).noneMatch(it -> it.contains(Packages.NEXT_VERSION));
+        server("web2").run("flip undrain web2");
+    }
+
+    private void anUpgradeKeepsTheAddressServed() throws IOException {
+        long start = System.nanoTime();
+        String output = project.play();
+        long end = System.nanoTime();
+
+        Duration silence = lab.answers().longestSilence(ADDRESS, start, end);
+        System.out.printf(
+                "The longest gap of the upgrade was %d ms. Load: %s",
+                silence.toMillis(), Command.run("cat", "/proc/loadavg"));
+        assertThat(onAll("flip status --json")).allMatch(it -> it.contains(Packages.NEXT_VERSION));
+        assertOneAtATime(output);
+        assertThat(lab.answers().between(ADDRESS, start, end))
+                .anyMatch(it -> it.host().equals("web2"));
+        assertThat(lab.timeline().onSeveral(ADDRESS, start, end)).isZero();
+        assertThat(silence).as(lab.timeline().describe(start)).isLessThanOrEqualTo(MAX_SILENCE);
+    }
+
+    private void aHungAgentIsRestarted() {
+        SystemdHost web1 = server("web1");
+        awaitAnswerFrom("web1");
+
+        web1.run("systemctl kill --kill-who=main --signal=STOP flip");
+
+        awaitAnswerFrom("web2");
+        web1.awaitSuccess("[ $(systemctl show --value --property=NRestarts flip) = 1 ]");
+        awaitAnswerFrom("web1");
+    }
+
+    /** Deploys an edit that must fail for that reason, and takes the edit back. */
+    private void assertRefused(String old, String replacement, String reason) throws IOException {
+        String good = project.read(FILE);
+        String state = "flip config --diff; cat /etc/flip/flip.json; ls -A /etc/flip";
+        List<String> before = onAll(state);
+        project.replace(FILE, old, replacement);
+
+        assertThat(project.failingPlay()).contains(reason);
+
+        assertThat(onAll(state)).isEqualTo(before);
+        server("web1").run("flip wait --healthy");
+        project.write(FILE, good);
+    }
+
+    private void thePreviousFileRollsBack() throws IOException {
+        String previous = project.read(FILE);
+        project.write("is_fine", "#!/bin/sh\n: >/run/flip/checked\n");
+        project.append(VARIABLES, "flip_scripts: [is_fine]");
+        project.replace(FILE, "\"driver\"", "\"health\": [{\"command\": \"is_fine\"}], \"driver\"");
+
+        assertThat(project.play("--check")).containsPattern("\n\\+ +\"health\"");
+        assertThat(onAll("flip config; cat /etc/flip/flip.json"))
+                .noneMatch(it -> it.contains("is_fine"));
+        project.play();
+        server("web2").awaitSuccess("ls /run/flip/checked");
+
+        project.write(FILE, previous);
+        project.play();
+        assertThat(onAll("flip config --diff; flip config"))
+                .noneMatch(it -> it.contains("is_fine"));
+    }
+
+    private void aChangeByCommandIsUndoneOnlyOnPurpose() throws IOException {
+        server("web2").run("flip data add ip " + ADDED_ADDRESS);
+
+        assertThat(project.failingPlay()).contains("made by command", ADDED_ADDRESS);
+        onAll("flip config --save");
+        assertThat(project.failingPlay()).contains("made by command", ADDED_ADDRESS);
+        assertThat(lab.timeline().holders(ADDED_ADDRESS)).hasSize(1);
+
+        project.play("-e", "flip_force=true");
+        assertThat(lab.timeline().holders(ADDED_ADDRESS)).isEmpty();
+    }
+
+    private void aSettingOfOneServerRestartsEachInTurn() throws IOException {
+        List<String> agents = agents();
+        project.replace(FILE, "\"servers\"", "\"log_level\": \"warning\", \"servers\"");
+
+        assertOneAtATime(project.play());
+
+        assertThat(agents()).doesNotContainAnyElementsOf(agents);
+    }
+
+    private void aFailedRestartStopsTheRoll() throws IOException {
+        List<String> others = agents().subList(1, 3);
+
+        assertRefused(
+                "\"servers\"",
+                "\"data_dir\": \"/usr/flip\", \"ping_timeout\": \"3 s\", \"servers\"",
+                "cannot create data_dir /usr/flip");
+
+        assertThat(agents()).endsWith(others.get(0), others.get(1));
+    }
+
+    private static void assertOneAtATime(String output) {
+        assertThat(output)
+                .containsSubsequence(
+                        "spare web1",
+                        "web1 can take data again",
+                        "spare web2",
+                        "web2 can take data again",
+                        "spare arbiter",
+                        "arbiter can take data again");
+    }
+
+    private void boot(String name) throws IOException {
+        SystemdHost host = SystemdHost.withoutFlip();
+        servers.put(name, host);
+        host.bootAs(lab.host(name));
+        Command.run(
+                "cp",
+                "/lib/systemd/system/systemd-journald.service",
+                "/lib/systemd/system/systemd-journald.socket",
+                "/proc/" + host.pid() + "/root/etc/systemd/system");
+        // The role quotes the journal. No repository of this machine can be reached.
+        host.run(
+                """
+                rm -rf /etc/systemd/system/flip.service.d /etc/apt/sources.list /etc/apt/sources.list.d/*
+                systemctl daemon-reload
+                systemctl start systemd-journald
+                """);
+        project.addHost(name, host);
+    }
+
+    private SystemdHost server(String name) {
+        return Objects.requireNonNull(servers.get(name), name);
+    }
+
+    private List<String> onAll(String commands) {
+        return servers.values().stream().map(it -> it.run(commands)).toList();
+    }
+
+    /** An id for each agent, which changes at a restart. */
+    private List<String> agents() {
+        return onAll("systemctl show --value --property=InvocationID flip");
+    }
+
+    private void assertFilesAsBefore() {
+        onAll(LIST_FILES + " | diff /dev/files-before -");
+    }
+
+    private void awaitAnswerFrom(String name) {
+        assertThat(
+                        lab.answers()
+                                .awaitFrom(
+                                        ADDRESS, name, System.nanoTime(), ClusterExtension.TIMEOUT))
+                .as("an answer from %s", name)
+                .isPresent();
+    }
+
+    /** Sum of the changed tasks in the recap of a play. */
+    private static int changes(String output) {
+        assertThat(output).contains("PLAY RECAP");
+        return Pattern.compile(" changed=(\\d+)")
+                .matcher(output)
+                .results()
+                .mapToInt(it -> Integer.parseInt(it.group(1)))
+                .sum();
+    }
+}

@@ -1,0 +1,97 @@
+---
+# The other servers learn of a failure only at the end of a block. So there are three.
+- name: Write the files
+  block:
+    - name: Ask whether the former file is in force
+      ansible.builtin.command: flip config --diff
+      register: flip_drift
+      changed_when: false
+      failed_when: false
+      when: flip_is_deployer and flip_has_lease
+
+    - name: Write the key
+      ansible.builtin.copy:
+        content: "{{ flip_key | trim }}\n"
+        dest: /etc/flip/key
+        owner: root
+        group: root
+        mode: "0600"
+        backup: true
+      register: flip_key_file
+      no_log: true
+      diff: false
+
+    - name: Look for a key in the former file, which --diff must not show
+      ansible.builtin.command: grep -Eqs '"keys?"' /etc/flip/flip.json
+      register: flip_inline_key
+      check_mode: false
+      changed_when: false
+      failed_when: false
+      when: ansible_diff_mode
+
+    - name: Write the file
+      ansible.builtin.template:
+        src: "{{ flip_config }}"
+        dest: /etc/flip/flip.json
+        owner: root
+        group: root
+        mode: "0600"
+        backup: true
+      register: flip_config_file
+      diff: "{{ ansible_diff_mode and flip_inline_key.rc != 0 }}"
+
+    - name: Check the file against this server
+      ansible.builtin.command: flip validate
+      changed_when: false
+      when: flip_config_file is changed and not ansible_check_mode
+  rescue:
+    - name: Note the failure
+      ansible.builtin.import_tasks: failure.yml
+
+- name: Put the file in force
+  when: flip_may_continue
+  block:
+    # An agent that waits for its cluster reads a new file only at its start.
+    - name: Enable and start the agent
+      ansible.builtin.systemd:
+        name: flip
+        enabled: true
+        state: "{{ 'restarted' if flip_backups and not flip_is_member else 'started' }}"
+      when: flip_was_installed or not ansible_check_mode
+
+    - name: Say that the file has to wait
+      ansible.builtin.debug:
+        msg: No server so far has a quorum. A run that includes the others puts the file in force.
+      when: flip_is_deployer and not ansible_check_mode and not flip_expects_quorum
+
+    - name: Wait for the quorum
+      ansible.builtin.command: flip wait --ready --timeout {{ flip_ready_timeout }}
+      changed_when: false
+      when: flip_is_deployer and not ansible_check_mode and flip_expects_quorum and not flip_has_lease
+
+    - name: Apply the file
+      ansible.builtin.command: "{{ flip_apply }} /etc/flip/flip.json"
+      register: flip_applied
+      changed_when: flip_applied.rc == 0 and (flip_applied.stdout | from_json).outcome != 'unchanged'
+      when: flip_is_deployer and not ansible_check_mode and flip_expects_quorum
+  rescue:
+    - name: Note the failure
+      ansible.builtin.import_tasks: failure.yml
+
+- name: See that each server has taken the file
+  when: flip_may_continue and not ansible_check_mode and flip_expects_quorum
+  block:
+    - name: Wait until a started server can take data
+      ansible.builtin.command: flip wait --ready --timeout {{ flip_ready_timeout }}
+      changed_when: false
+      when: not flip_is_member
+
+    # The agent compares with the settings that it runs on. So a restart that a failed run left out is still found.
+    - name: Ask which settings need a restart
+      ansible.builtin.command: flip reload --json
+      register: flip_reload
+      changed_when: false
+      when: flip_is_member
+  rescue:
+    - name: Note the failure
+      ansible.builtin.import_tasks: failure.yml

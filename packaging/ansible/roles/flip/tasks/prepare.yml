@@ -1,0 +1,117 @@
+---
+- name: Check the variables and the play
+  ansible.builtin.fail:
+    msg: "{{ flip_mistake }}"
+  when: flip_mistake | length > 0
+  vars:
+    flip_mistake: >-
+      {% if flip_key is undefined -%}
+      Set flip_key to the cluster's key. `flip keygen` makes one.
+      {%- elif flip_text | string is not search('"key_file"\\s*:\\s*"(/etc/flip/)?key"') -%}
+      {{ flip_config }} must have "key_file": "/etc/flip/key" in place of "key".
+      {%- elif flip_lost -%}
+      {{ flip_lost | join(', ') }} failed earlier in this run. Repair that, or leave it out with --limit.
+      {%- endif %}
+
+- name: Find the package manager
+  ansible.builtin.setup:
+    gather_subset: ["!all", "!min", pkg_mgr]
+  when: ansible_facts.pkg_mgr is undefined
+
+# An agent that runs and does not answer may hold data. So that is a failure.
+- name: Ask the agent
+  ansible.builtin.shell: |
+    if ! command -v flip >/dev/null; then echo '{"installed": false}'
+    elif ! systemctl is-active --quiet flip; then echo '{}'
+    else flip status --json || [ $? -lt 3 ]
+    fi
+  register: flip_probe
+  check_mode: false
+  changed_when: false
+
+- name: Note the state of the server
+  ansible.builtin.set_fact:
+    flip_was_installed: "{{ flip_state.installed | default(true) }}"
+    flip_is_member: "{{ flip_state.waiting_for | default('a start') == '' }}"
+    flip_has_lease: "{{ flip_state.lease.held | default(false) }}"
+    flip_error: ""
+  vars:
+    flip_state: "{{ flip_probe.stdout | from_json }}"
+
+- name: Make a folder for the package
+  ansible.builtin.file:
+    path: "{{ flip_package_copy | dirname }}"
+    state: directory
+    mode: "0755"
+  when: flip_package_file | length > 0 and not flip_is_member
+
+- name: Copy the package
+  ansible.builtin.copy:
+    src: "{{ flip_package_file }}"
+    dest: "{{ flip_package_copy }}"
+    mode: "0644"
+  diff: false
+  register: flip_copy
+  when: flip_package_file | length > 0
+
+- name: Update the lists of apt
+  ansible.builtin.apt:
+    update_cache: true
+  changed_when: false
+  when: flip_uses_apt and not ansible_check_mode and (not flip_was_installed or flip_copy is changed or flip_version | length > 0)
+
+# A server outside the cluster holds nothing, so it need not wait for its turn.
+- name: Install or compare the package
+  ansible.builtin.import_tasks: package.yml
+  vars:
+    flip_only_compare: "{{ flip_is_member }}"
+
+- name: Note whether an upgrade is due
+  ansible.builtin.set_fact:
+    flip_upgrade_due: "{{ flip_package is changed or flip_package is skipped }}"
+
+- name: Check the syntax of the file
+  ansible.builtin.command:
+    cmd: flip validate --offline /dev/stdin
+    stdin: "{{ flip_text | string }}"
+  check_mode: false
+  changed_when: false
+  when: flip_was_installed or not ansible_check_mode
+
+- name: Ask the cluster whether it has the key
+  ansible.builtin.command:
+    cmd: flip key add --json --dry-run --key-file -
+    stdin: "{{ flip_key | trim }}"
+  register: flip_key_preview
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  no_log: true
+  when: flip_is_deployer and flip_has_lease
+
+- name: Refuse a key that would cut the servers off
+  ansible.builtin.fail:
+    msg: >-
+      {{ flip_key_preview.stderr or 'flip_key is not a key of this cluster. To replace the key, first run `flip key add` and `flip key use`.' }}
+  when: flip_key_preview is not skipped and (flip_key_preview.rc != 0 or (flip_key_preview.stdout | from_json).outcome != 'unchanged')
+
+- name: Copy the scripts
+  ansible.builtin.copy:
+    src: "{{ item }}"
+    dest: /etc/flip/scripts/
+    owner: root
+    group: root
+    mode: "0755"
+    directory_mode: "0755"
+  loop: "{{ flip_scripts }}"
+  register: flip_script_files
+
+- name: Ask the cluster whether it would take the file
+  ansible.builtin.command:
+    cmd: "{{ flip_apply }} --dry-run /dev/stdin"
+    stdin: "{{ flip_text | string }}"
+  register: flip_preview
+  check_mode: false
+  changed_when: ansible_check_mode and flip_preview.rc == 0 and (flip_preview.stdout | from_json).outcome != 'unchanged'
+  # The cluster would miss a script that --check has not copied.
+  when: flip_is_deployer and flip_has_lease and not (ansible_check_mode and flip_script_files is changed)

@@ -1,0 +1,47 @@
+---
+- name: Upgrade or restart {{ flip_server }}
+  when: flip_may_continue
+  any_errors_fatal: false
+  block:
+    # A drained or unfit server would not become ready again, and nothing fails over during a pause.
+    - name: Check that {{ flip_server }} is ready now
+      ansible.builtin.command: flip wait --ready --timeout 10s
+      check_mode: false
+      changed_when: false
+      when: flip_must_be_spare
+
+    # The retries give this server time to hear that the previous one is back.
+    - name: Ask whether the cluster can spare {{ flip_server }}
+      ansible.builtin.command: flip status --json
+      register: flip_status
+      until: flip_status.rc > 2 or flip_report.failures_tolerated > 0 or flip_status.attempts == 3
+      retries: 3
+      delay: 1
+      check_mode: false
+      changed_when: false
+      failed_when: flip_status.rc > 2
+
+    - name: Stop if the cluster needs {{ flip_server }}
+      ansible.builtin.fail:
+        msg: >-
+          The cluster cannot spare {{ flip_server }}:
+          {{ (flip_report.problems + flip_report.warnings) | map(attribute='message') | join('; ') or 'it tolerates no failure' }}.
+          Repair that, or accept an outage with -e flip_allow_outage=true.
+      when: flip_report.failures_tolerated == 0 and flip_must_be_spare
+
+    - name: Upgrade {{ flip_server }}
+      ansible.builtin.import_tasks: package.yml
+      when: flip_upgrade_due
+
+    - name: Restart {{ flip_server }}, unless the package has done so
+      ansible.builtin.shell: |
+        [ "$(systemctl show --value --property=MainPID flip)" != {{ flip_report.agent.pid }} ] || systemctl restart flip
+      register: flip_restarted
+      changed_when: true
+
+    - name: Wait until {{ flip_server }} can take data again
+      ansible.builtin.command: flip wait --ready --timeout {{ flip_ready_timeout }}
+      changed_when: false
+  rescue:
+    - name: Note the failure
+      ansible.builtin.import_tasks: failure.yml

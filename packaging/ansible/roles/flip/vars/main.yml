@@ -1,0 +1,32 @@
+---
+# Ansible evaluates these anew at each use.
+
+# The package and the file.
+flip_uses_apt: "{{ ansible_facts.pkg_mgr == 'apt' }}"
+flip_package_copy: /var/cache/flip/flip.{{ 'deb' if flip_uses_apt else 'rpm' }}
+flip_package_name: flip{{ (('=' if flip_uses_apt else '-') ~ flip_version) if flip_version else '' }}
+flip_text: "{{ lookup('ansible.builtin.template', flip_config, convert_data=false) | string }}"
+flip_apply: flip apply --json --yes {{ '--force' if flip_force | bool else '' }}
+
+# What flip has answered.
+flip_report: "{{ flip_status.stdout | from_json }}"
+flip_restart_keys: "{{ (flip_reload.stdout | default('{}') | from_json).restart_needed | default([]) }}"
+
+# A server with a new `ip` or `port` is cut off until its restart, so waiting would not help.
+flip_must_be_spare: "{{ not flip_allow_outage | bool and not flip_restart_keys | select('match', 'servers[.]') | list }}"
+
+# The servers that had a lease when the role began. The first one applies the file for all.
+flip_leased: >-
+  {{ ansible_play_batch | zip(ansible_play_batch | map('extract', hostvars, 'flip_has_lease')) | selectattr(1) | map('first') }}
+flip_is_deployer: "{{ inventory_hostname == (flip_leased + ansible_play_batch) | first }}"
+
+# A new cluster forms only when all its servers run. With `serial` or --limit, some may not have been started yet.
+flip_servers_so_far: "{{ ansible_play_hosts.index(ansible_play_batch[-1]) + 1 }}"
+flip_expects_quorum: "{{ flip_leased | length > 0 or flip_servers_so_far | int >= (flip_text | string | from_json).servers | length }}"
+
+# The servers that have dropped out of the play, and those whose failure calls for the former files.
+flip_lost: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) }}"
+flip_failed: >-
+  {{ ansible_play_batch | zip(ansible_play_batch | map('extract', hostvars, 'flip_error')) | selectattr(1) | map('first') }}
+flip_may_continue: "{{ not flip_lost and not flip_failed }}"
+flip_backups: "{{ [flip_key_file | default({}), flip_config_file | default({})] | selectattr('backup_file', 'defined') }}"

@@ -1,0 +1,7 @@
+---
+- name: Deploy flip
+  hosts: flip
+  become: true
+  gather_facts: false
+  roles:
+    - role: flip
