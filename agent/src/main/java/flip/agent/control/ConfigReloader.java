@@ -14,6 +14,7 @@ import flip.agent.telemetry.Events;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -107,7 +108,7 @@ public final class ConfigReloader implements Runnable {
             throw hasErrors(readResult);
         }
         try {
-            return Uninterruptibles.getUninterruptibly(reload(), TIMEOUT);
+            return Objects.requireNonNull(Uninterruptibles.getUninterruptibly(reload(), TIMEOUT));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof CommandException cause) {
                 throw cause;
