@@ -60,7 +60,10 @@ class ExamplesTest {
 
         ReadResult result =
                 ConfigurationFile.read(
-                        file, folder.resolve("flip.json"), new LocalIdSource.Anyone(), true);
+                        file.replace("/etc/flip/key", key.toString()),
+                        folder.resolve("flip.json"),
+                        new LocalIdSource.Anyone(),
+                        true);
 
         assertThat(result.problems()).as(result.report()).isEmpty();
     }
