@@ -448,6 +448,8 @@ class AgentClusterTest {
         awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
         stop("flip1");
         assertThat(order(0, "wait --ready")).contains("flip2 is ready");
+        assertThat(order(0, "plan --down flip --up flip1")).doesNotContain("no quorum");
+        assertThat(order(0, "plan --down flip --down flip1")).contains("no quorum");
         script("up", "test $FLIP_SERVER = flip && touch '" + folder + "/held/flip-'$1");
         start("flip1");
 

@@ -1,6 +1,7 @@
 package flip.agent.cli;
 
 import flip.agent.api.PlanPreview;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
@@ -10,6 +11,8 @@ import flip.agent.cli.common.TextColors;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -76,9 +80,24 @@ final class PlanCommand implements Callable<Integer> {
             ClusterSpec clusterSpec = clusterSpec(config.get());
             then = answer(clusterSpec, down, up);
             now = answer(clusterSpec, List.of(), List.of());
+            ClusterConfig configuration = clusterSpec.configuration();
+            warnWithoutQuorum(
+                    configuration.roster().voters().stream().map(ServerId::value),
+                    configuration.quorum());
         } else {
             then = asked(path());
             now = json ? then : asked("/v1/plan");
+            StatusReport status = client.status();
+            warnWithoutQuorum(
+                    status.servers().entrySet().stream()
+                            .filter(it -> it.getValue().voter())
+                            .filter(
+                                    it ->
+                                            it.getValue().reached()
+                                                    || it.getKey().equals(status.server())
+                                                    || up.contains(it.getKey()))
+                            .map(Map.Entry::getKey),
+                    status.quorum().need());
         }
         if (json) {
             out.println(then.toJson());
@@ -87,6 +106,17 @@ final class PlanCommand implements Callable<Integer> {
         }
         out.flush();
         return 0;
+    }
+
+    /** A plan assumes that a quorum agrees to it. */
+    private void warnWithoutQuorum(Stream<String> voters, int quorum) {
+        long left = voters.filter(it -> !down.contains(it)).count();
+        if (left < quorum) {
+            String warning =
+                    "warning: there would be no quorum for this plan (%d of %d needed voters). Nothing would fail over, and under the policy `stop` no server would hold anything"
+                            .formatted(left, quorum);
+            spec.commandLine().getErr().println(Terminal.wrapped(warning, Terminal.columns()));
+        }
     }
 
     private static Table table(PlanPreview.Answer now, PlanPreview.Answer then) {

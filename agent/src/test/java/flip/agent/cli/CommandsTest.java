@@ -316,6 +316,15 @@ class CommandsTest {
     }
 
     @Test
+    void planWarnsIfNoQuorumIsLeft() throws Exception {
+        String file = documented().toString();
+
+        assertThat(flip("plan", "--down", "flip1", "-c", file).err()).isEmpty();
+        assertThat(flip("plan", "--down", "flip1", "--down", "flip2", "-c", file).err())
+                .contains("no quorum");
+    }
+
+    @Test
     void planRefusesAServerThatDoesNotExist() throws Exception {
         Ended ended = flip("plan", "--down", "flip9", "-c", documented().toString());
 
