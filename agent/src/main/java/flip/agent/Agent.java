@@ -15,6 +15,7 @@ import flip.agent.control.ConfigReconciler;
 import flip.agent.control.ConfigReloader;
 import flip.agent.control.DefaultAdminService;
 import flip.agent.control.HostValidator;
+import flip.agent.control.LastValidFile;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -192,6 +193,7 @@ final class Agent {
             Plugins plugins = Plugins.load(settings.pluginsDir());
             file.storePrograms(programs.toLines());
             notePaths();
+            LastValidFile.update(config, settings);
             CompletableFuture<?> warm = CompletableFuture.supplyAsync(runner::warmUp);
             EventLoopGroup group =
                     new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());

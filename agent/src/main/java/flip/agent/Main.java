@@ -2,9 +2,11 @@ package flip.agent;
 
 import flip.agent.cli.Commands;
 import flip.agent.config.ConfigurationFile;
+import flip.agent.config.DefaultPaths;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
+import flip.agent.control.LastValidFile;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -14,6 +16,7 @@ import flip.agent.telemetry.Logging;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +71,18 @@ public final class Main {
 
     /** Reads the settings with which an agent starts. */
     static ReadResult readSettings(Path config, LocalIdSource self) {
-        return ConfigurationFile.readAtStart(config, self, Main::documentInForce);
+        return ConfigurationFile.readAtStart(
+                config, self, Main::documentInForce, () -> formerTexts(config));
+    }
+
+    private static List<String> formerTexts(Path config) {
+        try {
+            return LastValidFile.find(DefaultPaths.notesDir(config), config);
+        } catch (IOException e) {
+            System.err.println(
+                    TextSanitizer.printable("cannot look for a former file: " + e.getMessage()));
+            return List.of();
+        }
     }
 
     private static Optional<String> documentInForce(Path dataDir) {

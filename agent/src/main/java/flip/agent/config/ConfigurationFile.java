@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The configuration file, which describes the cluster and says which server this one is. */
 public final class ConfigurationFile {
@@ -165,9 +166,14 @@ public final class ConfigurationFile {
      * neither a server nor its protection.
      *
      * @param inForce finds the document in force in a data_dir; empty if that has no cluster
+     * @param formerTexts finds earlier texts of the file, for when not even its own keys can be
+     *     read
      */
     public static ReadResult readAtStart(
-            Path file, LocalIdSource self, Function<Path, Optional<String>> inForce) {
+            Path file,
+            LocalIdSource self,
+            Function<Path, Optional<String>> inForce,
+            Supplier<List<String>> formerTexts) {
         String text;
         try {
             text = text(file);
@@ -178,12 +184,29 @@ public final class ConfigurationFile {
         if (!(result instanceof ReadResult.Refused refused)) {
             return result;
         }
-        Problems problems = Problems.ignoringUnknownKeys(file.toString(), text);
-        return JsonParser.parse(problems)
-                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
-                .flatMap(fields -> settingsInForce(fields, file, self, refused, inForce))
+        Function<String, Optional<Settings>> withOwnKeysOf =
+                it -> settingsInForce(it, file, self, refused, inForce);
+        return withOwnKeysOf
+                .apply(text)
+                .or(
+                        () ->
+                                formerTexts.get().stream()
+                                        .flatMap(it -> withOwnKeysOf.apply(it).stream())
+                                        .findFirst())
                 .<ReadResult>map(ReadResult.Accepted::new)
                 .orElse(refused);
+    }
+
+    private static Optional<Settings> settingsInForce(
+            String text,
+            Path path,
+            LocalIdSource source,
+            ReadResult.Refused refused,
+            Function<Path, Optional<String>> inForce) {
+        Problems problems = Problems.ignoringUnknownKeys(path.toString(), text);
+        return JsonParser.parse(problems)
+                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
+                .flatMap(fields -> settingsInForce(fields, path, source, refused, inForce));
     }
 
     private static Optional<Settings> settingsInForce(
@@ -198,7 +221,7 @@ public final class ConfigurationFile {
                 source instanceof LocalIdSource.Named named
                         ? Optional.of(named.id())
                         : file.object().find("id").flatMap(Json::scalar);
-        for (Path dataDir : refused.fallbackPaths().dataDirs(Optional.empty(), id)) {
+        for (Path dataDir : FallbackPaths.of(own, path).dataDirs(Optional.empty(), id)) {
             Optional<String> text = inForce.apply(dataDir).map(Document::filePart);
             if (text.isEmpty()) {
                 continue;

@@ -157,6 +157,7 @@ public final class ConfigReloader implements Runnable {
 
     private CompletableFuture<Result> take(Settings read) {
         refusal = List.of();
+        LastValidFile.update(config, settings);
         configReconciler.reloadKeys(read.keys());
         List<String> restart = restartKeys(read);
         if (!restart.isEmpty()) {

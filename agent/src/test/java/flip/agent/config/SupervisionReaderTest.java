@@ -146,7 +146,10 @@ class SupervisionReaderTest {
 
         ReadResult result =
                 ConfigurationFile.readAtStart(
-                        file, new LocalIdSource.Named("a"), dataDir -> Optional.of(inForce));
+                        file,
+                        new LocalIdSource.Named("a"),
+                        dataDir -> Optional.of(inForce),
+                        List::of);
 
         Settings settings = ((ReadResult.Accepted) result).settings();
         assertThat(settings.clusterSpec().configuration().text()).isEqualTo(inForce);

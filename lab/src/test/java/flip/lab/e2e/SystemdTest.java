@@ -95,6 +95,10 @@ class SystemdTest {
         host.run("systemctl reload flip");
         awaitAddresses("10.0.2.2");
 
+        host.run("echo 'no JSON' >>/etc/flip/flip.json; systemctl restart flip");
+        awaitAddresses("10.0.1.1", "fd00::1", "10.0.2.2");
+        host.run("sed -i '$d' /etc/flip/flip.json");
+
         // The next agent waits for this file to go, so only `flip release` can remove the address.
         dropIn("ExecStartPre=/bin/sh -c 'while [ -e /run/wait ]; do sleep 0.1; done'");
         host.run("rm -rf /tmp/* /var/tmp/*; mount -o remount,ro /tmp"); // The unit needs neither.
