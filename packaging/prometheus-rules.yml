@@ -12,6 +12,15 @@ groups:
           summary: "Addresses or jobs of {{ $labels.system }} in {{ $labels.job }} are on no server: {{ $value }}."
           runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipdataunowned
 
+      - alert: FlipOwnerUnfit
+        expr: max by (job, system) (flip_data_unfit) > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The health checks of {{ $labels.system }} in {{ $labels.job }} fail where it is, and no server has taken over."
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipownerunfit
+
       - alert: FlipQuorumLost
         expr: max by (job) (flip_quorum_reached - flip_quorum_needed) < 0
         for: 30s

@@ -26,6 +26,11 @@ enum Metric {
     SERVER_UP(Scope.CLUSTER, Type.GAUGE, "1 if the server is up by agreement.", "server"),
     DATA(Scope.CLUSTER, Type.GAUGE, "Addresses, jobs or other data of the system.", "system"),
     DATA_UNOWNED(Scope.CLUSTER, Type.GAUGE, "Data that are on no server.", "system"),
+    DATA_UNFIT(
+            Scope.CLUSTER,
+            Type.GAUGE,
+            "Data that are held only by servers whose health checks fail.",
+            "system"),
     DATA_UNKNOWN(
             Scope.CLUSTER,
             Type.GAUGE,

@@ -62,6 +62,23 @@ class MetricsExporterTest {
                 .contains("flip_primary{system=\"web\"} 0");
     }
 
+    @Test
+    void dataThatStayOnAnUnfitServerAreCounted() {
+        String self = status.get("server").getAsString();
+        status.getAsJsonObject("servers")
+                .getAsJsonObject(self)
+                .add(
+                        "checks",
+                        JsonParser.parseString(
+                                "{web: {fitness: unfit, role: ''}, db: {fitness: avoided, role: ''}}"));
+        String data =
+                "{data: {x: {held: [%s], here: alive}, y: {held: [], here: down}}}".formatted(self);
+        status.add("systems", JsonParser.parseString("{web: " + data + ", db: " + data + "}"));
+
+        assertThat(scrape(""))
+                .contains("flip_data_unfit{system=\"web\"} 1", "flip_data_unfit{system=\"db\"} 0");
+    }
+
     private StatusReport read() {
         reads.incrementAndGet();
         return StatusReport.fromJson(status.toString());

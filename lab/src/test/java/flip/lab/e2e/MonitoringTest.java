@@ -78,9 +78,14 @@ class MonitoringTest {
         awaitSyslog("imtcp local7.warning flip server_down {");
         assertMasksHeld();
 
+        // Addresses that stay on an unfit server, here because of a pause.
+        fixture.ask("flip", "pause");
+        Files.createFile(path("unfit"));
+        prometheus.awaitData("ALERTS{alertname='FlipOwnerUnfit',alertstate='firing'}");
+
         // Addresses on nobody, while the syslog server is dead again.
         rsyslog.kill();
-        Files.createFile(path("unfit"));
+        Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip", "resume"));
         fixture.awaitTable(ClusterExtension.NOBODY_HAS_ANY);
         prometheus.awaitAlerts("FlipDataUnowned", "FlipNoStandby", "FlipAgentDown", "FlipProblem");
 
