@@ -54,10 +54,13 @@
   register: flip_copy
   when: flip_package_file | length > 0
 
+# A mirror that is down must not stop a rollback. If the old lists are not enough, the installation fails.
 - name: Update the lists of apt
   ansible.builtin.apt:
     update_cache: true
+    update_cache_retries: 1
   changed_when: false
+  ignore_errors: true
   when: flip_uses_apt and not ansible_check_mode and (not flip_was_installed or flip_copy is changed or flip_version | length > 0)
 
 # A server outside the cluster holds nothing, so it need not wait for its turn.
