@@ -228,6 +228,7 @@ class AgentClusterTest {
 
         awaitHeld("flip1-192.168.0.1");
         await().atMost(BOUND).until(() -> report("flip2").quorum().need() == 3);
+        assertThat(order(0, "explain")).startsWith("ip/192.168.0.1 belongs to flip1");
     }
 
     /**
@@ -305,6 +306,27 @@ class AgentClusterTest {
         running("flip1").agent().reload();
         awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1", "flip1-192.168.0.3");
         awaitHealthy("flip1");
+    }
+
+    @Test
+    void aMemberRestartsWithAFileThatIsNoJson() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        stop("flip1");
+        Files.writeString(file("flip1"), Files.readString(file("flip1")).replace("2,", "2"));
+
+        start("flip1");
+
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+        assertThat(report("flip1").problems())
+                .extracting(Problem::message)
+                .anyMatch(it -> it.contains("a comma is missing"));
+
+        // Whoever deletes the file means it.
+        stop("flip1");
+        Files.delete(file("flip1"));
+        assertThat(Main.readSettings(file("flip1"), new LocalIdSource.Named("flip1")))
+                .isInstanceOf(ReadResult.Refused.class);
     }
 
     @Test
@@ -450,6 +472,8 @@ class AgentClusterTest {
         assertThat(order(0, "wait --ready")).contains("flip2 is ready");
         assertThat(order(0, "plan --down flip --up flip1")).doesNotContain("no quorum");
         assertThat(order(0, "plan --down flip --down flip1")).contains("no quorum");
+        edit("\"type\"", "\"retries\": 1, \"type\"");
+        assertThat(order(0, "apply --yes " + file("flip2"))).contains("Not checked on flip1");
         script("up", "test $FLIP_SERVER = flip && touch '" + folder + "/held/flip-'$1");
         start("flip1");
 

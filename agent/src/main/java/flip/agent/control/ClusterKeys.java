@@ -184,8 +184,11 @@ public final class ClusterKeys implements KeyService {
         return Optional.of(
                         Problem.of(
                                         ProblemCode.KEY_DRIFT,
-                                        "only `flip key` changes the keys of this cluster. The configuration file has others, for a start with an empty data_dir")
-                                .withRemedy("On this server, " + remedy() + "."))
+                                        "the configuration file has another key than the cluster. With an empty data_dir, this server could not join")
+                                .withRemedy(
+                                        "On this server, "
+                                                + remedy()
+                                                + ". Then run `flip reload`."))
                 .filter(it -> isStored && !fits);
     }
 

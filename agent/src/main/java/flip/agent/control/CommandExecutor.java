@@ -280,7 +280,7 @@ public final class CommandExecutor {
                     change.isEmpty() && command instanceof Apply
                             ? "this configuration is in force"
                             : change.summary();
-            String advice = proposes ? advice(change, next) : "";
+            String advice = proposes ? advice(change, next) + unchecked(agreed, change, next) : "";
             List<String> warnings = new ArrayList<>(change.warnings());
             warnings.addAll(Redundancy.losses(agreed.clusterSpec(), next));
             warnings.addAll(MoveText.restartWarnings(moves, agreed.clusterSpec(), next));
@@ -334,6 +334,26 @@ public final class CommandExecutor {
             return (request.dryRun() ? "dry run: " : "")
                     + summary
                     + clause.map(it -> ": " + it).orElse("");
+        }
+
+        /** Names the servers that were not asked whether a new file can work there. */
+        private String unchecked(Agreed before, PlannedChange change, ClusterSpec next) {
+            List<String> absent =
+                    next.systems().values().stream()
+                            .flatMap(it -> it.servers().stream())
+                            .distinct()
+                            .filter(before.clusterSpec().configuration().roster().ids()::contains)
+                            .filter(it -> !it.equals(host.self()) && !before.view().isUp(it))
+                            .map(it -> it.value())
+                            .toList();
+            boolean isFile = command instanceof Apply || command instanceof Reload;
+            return !isFile || change.differences().isEmpty() || absent.isEmpty()
+                    ? ""
+                    : ". Not checked on "
+                            + String.join(", ", absent)
+                            + ", which "
+                            + (absent.size() == 1 ? "is" : "are")
+                            + " not up";
         }
 
         private static String advice(PlannedChange change, ClusterSpec next) {

@@ -258,7 +258,8 @@ public final class ConfigReconciler implements AutoCloseable {
         if (isViewRequested.getAndSet(false)) {
             proposeUnchanged(agreed);
         }
-        if (!hasKeys || waiting.get() != null) {
+        // The status must not keep a refusal for long after the file was put back.
+        if (!hasKeys || waiting.get() != null || refusal.isPresent()) {
             return Optional.of(RETRY_DELAY);
         }
         return untilOrdersEnd.or(() -> Optional.of(PERIOD).filter(it -> !agrees));

@@ -32,25 +32,41 @@ final class ExplainCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[SYSTEM] DATUM",
             hideParamSyntax = true,
-            description = "The address or job. Name the system if several have that datum.")
+            description =
+                    "The address or job. Name the system if several have that datum. A cluster with one datum needs neither.")
     private List<String> words = List.of();
 
     @Mixin private QueryCommand question = new QueryCommand();
 
     @Override
     public Integer call() throws CliException {
-        if (words.isEmpty() || words.size() > 2) {
+        List<String> named = words.isEmpty() ? onlyDatum() : words;
+        if (named.isEmpty() || named.size() > 2) {
             throw new CliException(
                     ExitCode.USAGE, "name one address or job: flip explain 10.0.0.50");
         }
-        String system = words.size() == 2 ? words.get(0) : "";
-        String datum = words.get(words.size() - 1);
+        String system = named.size() == 2 ? named.get(0) : "";
+        String datum = named.get(named.size() - 1);
         String path =
                 "/v1/explain?system="
                         + URLEncoder.encode(system, StandardCharsets.UTF_8)
                         + "&datum="
                         + URLEncoder.encode(datum, StandardCharsets.UTF_8);
         return question.show(path, Explanation.class, ExplainCommand::lines);
+    }
+
+    /** The system and the datum of a cluster that has only one; otherwise empty. */
+    private List<String> onlyDatum() throws CliException {
+        List<List<String>> all = new ArrayList<>();
+        question.client()
+                .status()
+                .systems()
+                .forEach(
+                        (name, system) ->
+                                system.data()
+                                        .keySet()
+                                        .forEach(datum -> all.add(List.of(name, datum))));
+        return all.size() == 1 ? all.get(0) : List.of();
     }
 
     private static List<String> lines(Explanation it) {
