@@ -67,6 +67,7 @@ class AnsibleTest {
 
     @Test
     void theRoleInstallsUpgradesAndLeavesNothing() throws IOException {
+        onAll("echo 'deb file:/a/mirror/that/is/down ./' >/etc/apt/sources.list");
         onAll(LIST_FILES + " >/dev/files-before");
 
         assertThat(changes(project.play("--check"))).isPositive();
