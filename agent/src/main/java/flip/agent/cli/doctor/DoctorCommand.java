@@ -43,8 +43,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Checks whether this host is ready for its configuration.",
             "Each check has a line, and below it what to do if something is wrong. Nothing is changed."
-                    + " Run it as the user that the agent runs as, if possible while the agent runs:"
-                    + " only the agent knows whether it reaches the other servers."
+                    + " Run it as the agent's user, and if possible while the agent runs."
+                    + " Only the agent knows whether it reaches the other servers."
         },
         exitCodeList = {"0:No check failed. There may be warnings.", "1:A check failed."},
         footer = "  flip doctor")
