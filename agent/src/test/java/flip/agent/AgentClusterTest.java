@@ -424,6 +424,39 @@ class AgentClusterTest {
     }
 
     @Test
+    void aSavedFileThatIsAppliedKeepsAChangeByCommandProtected() throws IOException {
+        String apply = "apply --yes " + file("flip2");
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        order(0, "data add ip 192.168.0.3");
+        order(0, "config --save");
+        order(0, apply);
+        edit("\"type\"", "\"retries\": 1, \"type\"");
+        assertThat(order(0, apply)).contains("+ cluster.system.ip.retries");
+
+        write("flip2", 0, TWO);
+
+        assertThat(order(1, apply))
+                .contains("made by command: cluster.system.ip.data[192.168.0.3].");
+        assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
+    }
+
+    @Test
+    void aRefusalEndsWhenTheFileIsPutBack() {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        write("flip2", 0, THREE);
+        assertThat(order(1, "reload")).contains("is not in force");
+        assertThat(report("flip2").problems())
+                .extracting(Problem::code)
+                .containsExactly(ProblemCode.CONFIG_DRIFT);
+
+        write("flip2", 0, TWO);
+
+        awaitHealthy("flip2");
+    }
+
+    @Test
     void aClusterThatIsManagedByFileTakesOnlyOrdersAndItsOwnFile() throws IOException {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.ManualChanges;
+import flip.systems.placement.DocumentDraft;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,8 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a server proposes its configuration file. A file that was edited from an old copy
- * must not take back what others have changed since.
+ * Decides whether a server proposes its configuration file, and what {@code flip apply} does with a
+ * file. A file that was edited from an old copy must not take back what others have changed since.
  */
 public final class ConfigFilePolicy {
     /** What to do with a file. */
@@ -34,6 +35,28 @@ public final class ConfigFilePolicy {
 
     /** The file is newer, but would take back later changes of these paths: refuse it. */
     public record Stale(ImmutableList<String> reverted) implements Decision {}
+
+    /**
+     * What {@code flip apply} does with a file.
+     *
+     * @param changed paths of the settings that differ from those in force, sorted
+     * @param undone the changed paths that a command had set; the operator must force them
+     * @param isManualChange whether this is a change by command, which {@code managed_by_file}
+     *     forbids
+     * @param endsProtection whether later files may undo the earlier changes by command
+     */
+    public record ApplyDecision(
+            ImmutableList<String> changed,
+            ImmutableList<String> undone,
+            boolean isManualChange,
+            boolean endsProtection) {
+        /** Puts the file into a draft. {@code next} is the file under its next version. */
+        public DocumentDraft applyTo(DocumentDraft draft, ClusterSpec next) {
+            return endsProtection
+                    ? draft.configure(next)
+                    : draft.configureManually(next, isManualChange ? changed : ImmutableList.of());
+        }
+    }
 
     private final Function<String, Map<String, String>> parser;
     private final Optional<ClusterSpec> atStart;
@@ -83,6 +106,34 @@ public final class ConfigFilePolicy {
                         .filter(path -> !isEqual(old, wanted, path))
                         .collect(ImmutableList.toImmutableList());
         return edited.isEmpty() ? new Outdated() : new Ignored(edited);
+    }
+
+    /**
+     * Decides about a file that an operator applies, whatever its version is.
+     *
+     * @param isOwnFile whether the server's own file has these settings. That is a deployment; any
+     *     other file is a change by command
+     */
+    public ApplyDecision decideApply(ClusterSpec file, ClusterSpec inForce, boolean isOwnFile) {
+        ImmutableList<String> changed =
+                differences(values(inForce), values(file)).collect(ImmutableList.toImmutableList());
+        ImmutableList<String> undone =
+                changed.stream()
+                        .filter(inForce.revision().manualChanges()::contains)
+                        .collect(ImmutableList.toImmutableList());
+        return new ApplyDecision(
+                changed,
+                undone,
+                !isOwnFile && !changed.isEmpty(),
+                isOwnFile && (!mayBeSavedCopy(file, inForce) || !undone.isEmpty()));
+    }
+
+    /**
+     * A file from {@code flip config --save} has the changes by command, although its source in git
+     * may lack them. It keeps the version that was in force, also when it is edited.
+     */
+    private static boolean mayBeSavedCopy(ClusterSpec file, ClusterSpec inForce) {
+        return file.configuration().file().version() > 0 && !isNewer(file, inForce);
     }
 
     private static Stream<String> differences(Map<String, String> one, Map<String, String> other) {

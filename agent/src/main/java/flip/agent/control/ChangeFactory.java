@@ -32,6 +32,7 @@ import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.ConfigFilePolicy.ApplyDecision;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
@@ -123,28 +124,22 @@ final class ChangeFactory {
 
     // The configuration.
 
-    /** This server's own file is a deployment. Any other text is a change by command. */
     private PlannedChange apply(Apply command) {
         ClusterSpec file = checked("the configuration", command.configuration());
         String text = file.configuration().text();
-        boolean isOwnFile = ownFile.hasOnDisk(text);
-        List<String> paths = ConfigDifferences.paths(agreed.text(), text);
-        List<String> undone =
-                paths.stream()
-                        .filter(agreed.clusterSpec().revision().manualChanges()::contains)
-                        .toList();
+        ApplyDecision decision = ownFile.decideApply(file, agreed);
         List<String> warnings = new ArrayList<>();
-        if (!isOwnFile && !paths.isEmpty()) {
+        if (decision.isManualChange()) {
             if (request.dryRun()) { // A pipeline may try its file before it installs it.
                 whyNoCommands().ifPresent(warnings::add);
             } else {
                 requireCommandsAllowed();
             }
         }
-        if (!undone.isEmpty()) {
+        if (!decision.undone().isEmpty()) {
             String warning =
                     "the file undoes changes that were made by command: "
-                            + ConfigDifferences.sentence(undone);
+                            + ConfigDifferences.sentence(decision.undone());
             if (!command.force()) {
                 throw new IllegalArgumentException(
                         warning
@@ -154,11 +149,11 @@ final class ChangeFactory {
         }
         ClusterSpec next = validated(new ConfigEdit(text), file.configuration().version());
         return new PlannedChange(
-                isOwnFile ? draft.configure(next) : draft.configureManually(next, paths),
-                paths.isEmpty()
+                decision.applyTo(draft, next),
+                decision.changed().isEmpty()
                         ? "the file has the changes that were made by command"
                         : "the configuration is replaced",
-                paths.isEmpty() || new ConfigEdit(text).isManagedByFile()
+                decision.changed().isEmpty() || new ConfigEdit(text).isManagedByFile()
                         ? ""
                         : host.undoByFile(agreed.revision()),
                 "",

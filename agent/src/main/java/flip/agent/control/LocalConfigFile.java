@@ -53,11 +53,10 @@ final class LocalConfigFile {
         return path;
     }
 
-    /** Returns whether the file has the settings of that text now. */
-    boolean hasOnDisk(String text) {
-        return readFromDisk()
-                .filter(it -> ConfigDifferences.paths(it.configuration().text(), text).isEmpty())
-                .isPresent();
+    /** Decides about a file that an operator applies. Reads this server's file to compare them. */
+    ConfigFilePolicy.ApplyDecision decideApply(ClusterSpec file, Agreed agreed) {
+        boolean isOwnFile = readFromDisk().filter(it -> policy.isSame(it, file)).isPresent();
+        return policy.decideApply(file, agreed.clusterSpec(), isOwnFile);
     }
 
     /** Reads only the cluster's part, because a file may remove this very server. */
