@@ -9,7 +9,6 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
@@ -122,9 +121,7 @@ public final class DataDir implements AutoCloseable {
             FileChannel lockFile = FileChannel.open(file, how, FileOps.OWNER_ONLY);
             try {
                 if (exclusive) { // Whoever may read the file could lock it.
-                    Files.getFileAttributeView(
-                                    file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                            .setPermissions(PosixFilePermissions.fromString(FileOps.PRIVATE));
+                    FileOps.makePrivate(file);
                 }
                 if (lockFile.tryLock(0, Long.MAX_VALUE, !exclusive) != null) {
                     return lockFile;

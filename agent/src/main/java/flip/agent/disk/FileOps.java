@@ -3,12 +3,15 @@ package flip.agent.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -35,6 +38,24 @@ interface FileOps {
 
     /** Returns when the names in this folder are durable. */
     void syncFolder(Path folder) throws IOException;
+
+    /**
+     * Takes all rights to a file from other users. Fails for a link. This goes through the folder,
+     * because the view of {@link Files} follows a link on JDK 25, despite {@code NOFOLLOW_LINKS}.
+     */
+    static void makePrivate(Path file) throws IOException {
+        Path folder = file.toAbsolutePath().resolveSibling("");
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+            if (!(entries instanceof SecureDirectoryStream<Path> secure)) {
+                throw new IOException("this Java cannot change a mode without following links");
+            }
+            secure.getFileAttributeView(
+                            file.getFileName(),
+                            PosixFileAttributeView.class,
+                            LinkOption.NOFOLLOW_LINKS)
+                    .setPermissions(PosixFilePermissions.fromString(PRIVATE));
+        }
+    }
 
     /** The real file system. */
     FileOps SYSTEM =

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
@@ -41,17 +40,16 @@ public record SideFile(Path path) {
 
     /**
      * Takes all rights from other users, and returns whether they had any. A file that was copied
-     * by hand may have any mode.
+     * by hand may have any mode. A link is refused.
      */
     public boolean makePrivate() throws DataDirException {
         Set<PosixFilePermission> mode = PosixFilePermissions.fromString(FileOps.PRIVATE);
         try {
-            PosixFileAttributeView view =
-                    Files.getFileAttributeView(
-                            path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-            boolean isOpen = !mode.containsAll(view.readAttributes().permissions());
+            boolean isOpen =
+                    !mode.containsAll(
+                            Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS));
             if (isOpen) {
-                view.setPermissions(mode);
+                FileOps.makePrivate(path);
             }
             return isOpen;
         } catch (IOException e) {
