@@ -194,7 +194,7 @@ final class Agent {
             file.storePrograms(programs.toLines());
             notePaths();
             LastValidFile.update(config, settings);
-            CompletableFuture<?> warm = CompletableFuture.supplyAsync(runner::warmUp);
+            CompletableFuture<?> warm = Threads.supplyAsync(runner::warmUp);
             EventLoopGroup group =
                     new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
             ScriptAdapter scripts = new ScriptAdapter(runner, plugins, settings.dataDir());

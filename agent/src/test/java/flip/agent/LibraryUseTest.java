@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Which classes of the agent may use which libraries, and which parts of the JDK. */
@@ -57,6 +59,25 @@ class LibraryUseTest {
                         target(nameMatching("children|descendants|allProcesses"))
                                 .and(target(owner(nameMatching("java.lang.Process.*")))))
                 .because("the JDK reads all of /proc for that, and any user can make it hang")
+                .check(SHELL);
+    }
+
+    @Test
+    void theDaemonDoesNotWaitForTheCommonPool() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("flip.agent.cli..")
+                .and()
+                .doNotHaveSimpleName("Threads")
+                .should()
+                .callMethod(Process.class, "onExit")
+                .orShould()
+                .callMethod(ProcessHandle.class, "onExit")
+                .orShould()
+                .callMethod(CompletableFuture.class, "supplyAsync", Supplier.class)
+                .orShould()
+                .callMethod(CompletableFuture.class, "runAsync", Runnable.class)
+                .because("a plugin may block that pool")
                 .check(SHELL);
     }
 

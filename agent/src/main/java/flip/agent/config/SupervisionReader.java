@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /** Reads the checks, the job and the hooks of one system. */
 final class SupervisionReader {
-    /** Most health checks of a system. Each takes two threads. */
+    /** Most health checks of a system. Each takes up to three threads. */
     private static final int MAX_CHECKS = 32;
 
     private static final Duration MIN_DURATION = Duration.ofMillis(10);

@@ -1,12 +1,12 @@
 package flip.agent.driver;
 
+import flip.agent.os.Threads;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,7 +32,7 @@ final class EmbeddedWatch extends Process {
             requests.close();
             throw e;
         }
-        Future<?> unused = helper.onExit().thenRun(ended::countDown);
+        Threads.onExit(helper, ended::countDown);
     }
 
     @Override

@@ -96,6 +96,31 @@ public final class Threads {
         }
     }
 
+    /**
+     * Runs a task on another thread when a child process has ended. {@link Process#onExit} is only
+     * the last resort: it needs Java's common pool. That pool may have a single thread, and a
+     * plugin may block it.
+     */
+    public static void onExit(Process process, Runnable task) {
+        try {
+            POOL.execute(
+                    () -> {
+                        awaitExit(process);
+                        task.run();
+                    });
+        } catch (OutOfMemoryError noThread) {
+            Future<?> unused = process.onExit().thenRun(task);
+        }
+    }
+
+    private static void awaitExit(Process process) {
+        try {
+            process.waitFor();
+        } catch (InterruptedException e) {
+            throw new AssertionError("interrupted while waiting for process " + process.pid(), e);
+        }
+    }
+
     /** Runs tasks in order. If so many wait already, the oldest is dropped. */
     public static Executor serialExecutor(int maxWaiting) {
         return new ThreadPoolExecutor(

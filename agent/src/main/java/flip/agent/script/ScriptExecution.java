@@ -2,6 +2,7 @@ package flip.agent.script;
 
 import flip.agent.os.Account;
 import flip.agent.os.Sandbox;
+import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver.Found;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
@@ -230,10 +231,7 @@ final class ScriptExecution implements Runnable {
         Process process = prepared.start();
         // Runs on another thread than the reader, because the output of the script may fill the
         // pipe.
-        Future<?> unused =
-                process.toHandle()
-                        .onExit()
-                        .thenRunAsync(() -> output.ifPresent(OutputPipe::end), threads::startOrDo);
+        output.ifPresent(pipe -> Threads.onExit(process, pipe::end));
         output.ifPresent(OutputPipe::delete);
         started(process);
         return process;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,22 @@ class ScriptRunnerTest {
         scripts.run("show", "10.0.0.5", "{}");
 
         assertThat(scripts.printed).containsExactly("unset 10.0.0.5");
+    }
+
+    /** A plugin may do that. Before JDK 25, only hosts with three or more cores use the pool. */
+    @Test
+    void aScriptEndsWhileTheCommonPoolIsBlocked() throws IOException {
+        scripts.with("quick", "true");
+        CountDownLatch unblock = new CountDownLatch(1);
+        for (int thread = 0; thread < ForkJoinPool.getCommonPoolParallelism(); thread++) {
+            ForkJoinPool.commonPool().execute(() -> Uninterruptibles.awaitUninterruptibly(unblock));
+        }
+
+        try {
+            assertThat(scripts.run("quick")).isInstanceOf(RunOutcome.Succeeded.class);
+        } finally {
+            unblock.countDown();
+        }
     }
 
     @Test

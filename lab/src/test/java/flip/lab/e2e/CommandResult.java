@@ -29,8 +29,10 @@ record CommandResult(int exitCode, String output, Duration took) {
         builder.environment().putAll(environment);
         long begin = System.nanoTime();
         Process process = builder.start();
+        // Not on the common pool: with one thread, it would read only one command at a time.
         CompletableFuture<String> output =
-                CompletableFuture.supplyAsync(() -> text(process.getInputStream()));
+                CompletableFuture.supplyAsync(
+                        () -> text(process.getInputStream()), task -> new Thread(task).start());
         try {
             if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
