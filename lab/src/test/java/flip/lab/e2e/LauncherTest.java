@@ -93,6 +93,22 @@ class LauncherTest {
     }
 
     @Test
+    void javaHasNoWarningForTheArchiveOfTheHelper() throws Exception {
+        Map<String, String> environment =
+                Map.of(
+                        "JAVA_HOME", System.getProperty("java.home"),
+                        "FLIP_ARCHIVE", "now",
+                        "FLIP_ARCHIVE_DIR", folder.toString());
+        assertThat(outcome(start(List.of(LAUNCHER.toString(), "--version"), environment)).code())
+                .isZero();
+        assertThat(folder).isDirectoryContaining("glob:**/flip-helper-*.jsa");
+
+        Outcome outcome = outcome(start(List.of(LAUNCHER.toString(), "helper"), environment));
+
+        assertThat(outcome.said()).startsWith("flip helper: usage").hasLineCount(1);
+    }
+
+    @Test
     void warningsOfJavaStayOutOfStandardOutput() throws Exception {
         CommandResult ran = version("-Xmn200m"); // More than the heap.
 
