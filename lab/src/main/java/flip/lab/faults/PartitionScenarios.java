@@ -2,7 +2,6 @@ package flip.lab.faults;
 
 import flip.lab.e2e.Host;
 import flip.lab.e2e.Segment;
-import flip.lab.e2e.Timings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,8 +141,8 @@ final class PartitionScenarios {
         scenarios.add(total(scale));
         scenarios.add(flapping(scale));
         for (int servers = 3; servers <= 5; servers++) {
-            scenarios.add(links(servers, false));
-            scenarios.add(links(servers, true));
+            scenarios.add(links(scale, servers, false));
+            scenarios.add(links(scale, servers, true));
         }
         return scenarios;
     }
@@ -255,7 +254,7 @@ final class PartitionScenarios {
     /**
      * Cell that cuts each link of a cluster alone. Messages still arrive through the other servers.
      */
-    private static FaultScenario links(int servers, boolean bothWays) {
+    private static FaultScenario links(Scale scale, int servers, boolean bothWays) {
         int ordered = servers * (servers - 1);
         FaultScenario.Builder scenario =
                 FaultScenario.named(
@@ -271,7 +270,7 @@ final class PartitionScenarios {
                                         + ", one at a time, for 3 (L + g). Nothing should move."
                                         + " Timings are short, because there are many links.")
                         .size(servers, servers == 3 ? 2 : servers)
-                        .timings(Timings.SHORT)
+                        .timings(scale.linkTimings())
                         .variants(bothWays ? ordered / 2 : ordered)
                         .wanting(Requirement.sum(Metric.MOVES, 0));
         if (servers > 3) {

@@ -15,7 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NeedsNamespaces
 class FaultMatrixTest {
     private static final Scale SCALE =
-            new Scale(Timings.TOLERANT, Scale.QUICK.lossLength(), Scale.WHOLE.noticed());
+            new Scale(
+                    Timings.TOLERANT,
+                    Timings.TOLERANT,
+                    Scale.QUICK.lossLength(),
+                    Scale.WHOLE.noticed());
 
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({
@@ -33,6 +37,7 @@ class FaultMatrixTest {
                         .filter(each -> each.name().equals(name))
                         .findFirst()
                         .orElseThrow();
+        assertThat(scenario.timings()).isEqualTo(Timings.TOLERANT);
         assertThat(scenario.preparation().whyNot()).isEmpty();
 
         try (Testbed testbed = Testbed.open(scenario, setup)) {
