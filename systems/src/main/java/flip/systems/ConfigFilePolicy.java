@@ -37,7 +37,7 @@ public final class ConfigFilePolicy {
     public record Stale(ImmutableList<String> reverted) implements Decision {}
 
     /**
-     * What {@code flip apply} does with a file.
+     * Effect of {@code flip apply} with one file.
      *
      * @param changed paths of the settings that differ from those in force, sorted
      * @param undone the changed paths that a command had set; the operator must force them
