@@ -1,6 +1,5 @@
 package flip.systems.election;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -141,8 +140,8 @@ public final class PacketCodec {
      * A standby may wait for years, which is more than {@link WireReader} allows for a duration.
      */
     private static Duration readWait(WireReader in) throws WireException {
-        return Comparators.min(
-                Duration.ofMillis(in.number("the wait")), Duration.ofNanos(Moment.FOREVER.nanos()));
+        long maxMillis = Duration.ofNanos(Moment.FOREVER.nanos()).toMillis();
+        return Duration.ofMillis(Math.min(in.number("the wait"), maxMillis));
     }
 
     private static Update readGrant(WireReader in) throws WireException {

@@ -32,6 +32,16 @@ class PacketCodecTest {
     }
 
     @Test
+    void aWaitThatIsTooLongIsCutToWholeMilliseconds() throws WireException {
+        Packet sent = packet(new Update.Claim("/a", 3, 4, Duration.ofDays(1_000_000), -1));
+
+        Packet read = PacketCodec.decode(PacketCodec.encode(sent));
+
+        assertThat(read).isNotEqualTo(sent);
+        assertThat(PacketCodec.decode(PacketCodec.encode(read))).isEqualTo(read);
+    }
+
+    @Test
     void aPacketThatIsCutAnywhereIsRefused() {
         byte[] whole = PacketCodec.encode(sample);
 
