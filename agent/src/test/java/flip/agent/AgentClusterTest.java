@@ -232,7 +232,7 @@ class AgentClusterTest {
     }
 
     /**
-     * One node starts with a state file and one without, and a configuration is agreed in between.
+     * Nodes start with a state file and without one, and a new configuration is agreed in between.
      */
     @Test
     void aReplayOfEachNodeMakesTheSameCalls() {

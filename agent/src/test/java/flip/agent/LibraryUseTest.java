@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Which classes of the agent may use which libraries, and which parts of the JDK. */
+/** Rules for the use of libraries, and of parts of the JDK, in the agent. */
 class LibraryUseTest {
     private static final JavaClasses SHELL =
             new ClassFileImporter()

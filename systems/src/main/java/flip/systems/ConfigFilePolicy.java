@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * file. A file that was edited from an old copy must not take back what others have changed since.
  */
 public final class ConfigFilePolicy {
-    /** What to do with a file. */
+    /** Decision about a file that was read at the start, or for a reload. */
     public sealed interface Decision {}
 
     /** The file is newer: propose it. */

@@ -34,7 +34,7 @@ public final class Threads {
     static final ScheduledExecutorService TIMER =
             Executors.newSingleThreadScheduledExecutor(FACTORY);
 
-    /** Of sysexits.h. */
+    /** Exit code for an internal error, from sysexits.h. */
     private static final int EX_SOFTWARE = 70;
 
     private Threads() {}

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.apache.commons.exec.CommandLine;
 
 /**
- * One run of a script, from the search for its file to the end of everything that it started. One
+ * Run of a script, from the search for its file to the end of all processes that it started. One
  * thread does all the work. Others only send signals, and report the end of the process.
  */
 final class ScriptExecution implements Runnable {
@@ -73,7 +73,7 @@ final class ScriptExecution implements Runnable {
 
     private long startedNanos = System.nanoTime();
 
-    /** Whether the thread of this run has finished its work. */
+    /** True once the thread of this run has finished its work. */
     private boolean done;
 
     /**
